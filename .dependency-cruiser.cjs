@@ -95,7 +95,7 @@ const layers = {
     "threads",
   ],
   "runtime/host": ["scope", "interfaces"],
-  "runtime/parts": ["async", "membrane", "coordination", "durable"],
+  "runtime/parts": ["timers", "async", "membrane", "coordination", "durable"],
   "runtime/parts/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/parts/durable": ["storage", "durability"],
   "runtime/tcp": ["cluster", "transport", "relay", "process"],

@@ -87,7 +87,7 @@ export type {
 } from "./wire/routing/routingTable.ts";
 export { digest } from "./wire/routing/tableVersion.ts";
 export { createValidator, findMismatch } from "./wire/schema/findMismatch.ts";
-export { roleSchemaOf } from "./wire/schema/inputRules.ts";
+export { roleSchemaOf } from "./wire/schema/roleSchema.ts";
 export { isWidening } from "./parts/durable/durability/isWidening.ts";
 export { printMismatch } from "./wire/schema/printMismatch.ts";
 export { FieldSlot } from "./state/changes.ts";
@@ -129,13 +129,9 @@ export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./parts/durable/
 export { DamagedLogError, SEGMENT_HEAD, type Segment, firstKindOf, readLog } from "./parts/durable/storage/readLog.ts";
 export type { Storage } from "./host/interfaces/durablePart.ts";
 export { type TemporaryDirectory, temporaryDirectory } from "./parts/durable/storage/temporaryDirectory.ts";
-export {
-  type DeployedRole,
-  type Deployment,
-  type DeploymentOptions,
-  deploy,
-  issuingInstances,
-} from "./system/deployment.ts";
+export type { DeployedRole, Deployment } from "./system/deployment.ts";
+export { type DeploymentOptions, deploy } from "./system/deploy.ts";
+export { issuingInstances } from "./system/membership.ts";
 export {
   listMisplacedEntries,
   type OwnedEntry,
@@ -147,23 +143,21 @@ export {
   removeEntry,
 } from "./system/ownership.ts";
 export { allInvariants } from "./system/invariants.ts";
-export {
-  type Choose,
-  type ClientStyle,
-  type ExternalClients,
-  type ExternalEvent,
-  type Invariant,
-  type NodeClass,
-  type RewrittenSystem,
-  type RoleInstances,
-  type SystemDefinition,
-  defaultIds,
-  externalClientsOf,
-  instances,
-  passiveDriver,
-  system,
-  type SnapshotInvariant,
+export type {
+  Choose,
+  ClientStyle,
+  ExternalClients,
+  ExternalEvent,
+  Invariant,
+  NodeClass,
+  RewrittenSystem,
+  RoleInstances,
+  SystemDefinition,
+  SnapshotInvariant,
 } from "./system/system.ts";
+export { defaultIds, externalClientsOf } from "./system/systemNodes.ts";
+export { passiveDriver } from "./system/passiveDrivers.ts";
+export { instances, system } from "./system/declareSystem.ts";
 export { type ClusterAccess, type AccessOptions, openAccess } from "./tcp/transport/clusterAccess.ts";
 export { directTransport } from "./wire/transport.ts";
 export { type Arrival, MessageList } from "./wire/arrival.ts";

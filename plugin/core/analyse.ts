@@ -12,7 +12,8 @@
  *
  *     constructor(private now: () => number) {}
  */
-import { omitting, type Omitted, type Schema } from "../../decorators/schema.ts";
+import type { Omitted, Schema } from "../../decorators/schema.ts";
+import { omitting } from "../../decorators/omittedArguments.ts";
 import type { Span } from "../model/span.ts";
 import { declaredType } from "./domain/declaredTypes.ts";
 import { Heap, reachable, type HeapObject } from "./domain/heap.ts";

@@ -11,7 +11,10 @@
  *
  *     @On() raise() { this.limit++; }
  */
-import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
+import type { Definitions } from "../../decorators/schema.ts";
+import { ALL_INITIAL_TIMERS } from "../../decorators/reservedNames.ts";
+import { omitting } from "../../decorators/omittedArguments.ts";
+import { isPlainSchema } from "../../decorators/schemaTests.ts";
 import { hasKind, withDefaultFix, type Reason } from "../model/reason.ts";
 import { causeOf } from "../model/effect.ts";
 import type { Field } from "../model/protocol.ts";

@@ -1,5 +1,4 @@
 import { ts } from "ts-morph";
-import { SCHEDULERS } from "../../decorators/ambient.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
@@ -18,6 +17,7 @@ import {
 import type { ProgramSources } from "./source/sources.ts";
 import { printStrings } from "./text/objects.ts";
 import { specifierOf } from "./text/specifiers.ts";
+import { listUses } from "./listParts.ts";
 
 /** The names that the file itself declares or uses, besides those of the tables. */
 const OWN_NAMES = ["rewritten", "RewrittenSystem"];
@@ -124,33 +124,6 @@ function hasCycle(sources: ProgramSources, roleFiles: readonly string[]): boolea
     for (const imported of loaded) for (const next of importsOf(imported)) loaded.add(next);
     return loaded.has(file);
   });
-}
-
-/** Lists the reasons to load an optional part of the runtime that the routing table does not show. */
-export function listUses({ roles }: Protocol, sources: ProgramSources): readonly string[] {
-  const { modules } = sources;
-  const hasJournal =
-    roles.some(({ fields }) => fields.some(({ is }) => is.kind === "journal")) ||
-    (roles.some(({ opaque }) => opaque.length > 0) && [...modules].some((file) => namesJournal(file, sources)));
-  const hasPromises = roles.some(({ isPort }) => isPort) || [...modules].some(mayReachScheduler);
-  return [...(hasPromises ? ["promises"] : []), ...(hasJournal ? ["journals"] : [])];
-}
-
-/** Tests for an import or a use of Riven's `journal`, which the fields of an opaque role need not show. */
-function namesJournal(node: ts.Node, sources: ProgramSources): boolean {
-  if (!ts.isIdentifier(node)) return ts.forEachChild(node, (child) => namesJournal(child, sources)) === true;
-  if (node.text !== "journal") return false;
-  const symbol = sources.checker.getSymbolAtLocation(node);
-  return symbol !== undefined && (symbol.flags & (ts.SymbolFlags.Alias | ts.SymbolFlags.Function)) !== 0;
-}
-
-/**
- * Tests for anything that the loader may bind to a host's scheduler. The effects of handlers would miss
- * `ready = Promise.resolve()` and `clearTimeout(undefined)`. A local of the same name only loads code in vain.
- */
-function mayReachScheduler(node: ts.Node): boolean {
-  if (ts.isIdentifier(node) || ts.isStringLiteralLike(node)) return SCHEDULERS.includes(node.text);
-  return node.kind === ts.SyntaxKind.AsyncKeyword || ts.forEachChild(node, mayReachScheduler) === true;
 }
 
 function printRole(role: string, entries: readonly string[]): readonly string[] {

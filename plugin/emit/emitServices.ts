@@ -6,7 +6,7 @@ import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
-import { listUses } from "./emitIndex.ts";
+import { listUses } from "./listParts.ts";
 import { printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";

@@ -5,21 +5,39 @@ import { fileURLToPath } from "node:url";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { BUNDLE_URL } from "./link.ts";
 
-export interface WorkerEntry {
+/** The module of each optional part of the runtime. It exports the part's name with the suffix `Part`. */
+const PART_MODULES = {
+  timers: "runtime/parts/timers/timersPart",
+  async: "runtime/parts/async/asyncPart",
+  membrane: "runtime/parts/membrane/membranePart",
+  durable: "runtime/parts/durable/durability/durablePart",
+  coordination: "runtime/parts/coordination/channels/coordinationPart",
+  validation: "runtime/wire/schema/inputRules",
+};
+
+export type PartName = keyof typeof PART_MODULES;
+
+interface Entry {
+  /** The parts that the compiler has named. Code that it has not analysed gets all. */
+  readonly parts?: readonly PartName[] | undefined;
+}
+
+export interface WorkerEntry extends Entry {
   /** The absolute paths of the modules that export the roles. */
   readonly roles: readonly string[];
   /** The absolute path of `rewritten/index.ts` or of its compiled form, unless the system runs as written. */
   readonly rewritten: string | undefined;
 }
 
-export function printWorkerEntry({ roles, rewritten }: WorkerEntry): string {
+export function printWorkerEntry({ roles, rewritten, parts }: WorkerEntry): string {
   return `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};
     ${printModules(roles)}
     ${printRewritten(rewritten)}
-    await runWorker(modules, rewritten);`;
+    ${printParts(parts)}
+    await runWorker({ modules, rewritten, parts });`;
 }
 
-export interface ServerEntry {
+export interface ServerEntry extends Entry {
   /** The absolute path of the module whose default export is the system. */
   readonly modulePath: string;
   /** Describes the system that the command line has generated. The bundle generates it too if that module is absent. */
@@ -45,8 +63,9 @@ export function printServerEntry(entry: ServerEntry): string {
   return `import { runBundle } from ${quote(ownModule("tools/cluster/process/bundleMain"))};
     ${printSystem(entry)}
     ${printRewritten(rewrittenPath)}
+    ${printParts(entry.parts)}
     const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
-    const program = { system: { ...system, schema }, rewritten, build: "${BUILD_PLACEHOLDER}" };
+    const program = { system: { ...system, schema }, rewritten, parts, build: "${BUILD_PLACEHOLDER}" };
     ${migrating ?? ""}
     process.exit(await runBundle(program, process.argv.slice(2), ${BUNDLE_URL}));`;
 }
@@ -64,6 +83,11 @@ function printModules(paths: readonly string[]): string {
   const nameOf = (_: string, index: number): string => `module${String(index)}`;
   const imports = paths.map((path, index) => `import * as ${nameOf(path, index)} from ${quote(path)};`);
   return `${imports.join("\n")} const modules = [${paths.map(nameOf).join(", ")}];`;
+}
+
+function printParts(names = Object.keys(PART_MODULES) as readonly PartName[]): string {
+  const imports = names.map((name) => `import { ${name}Part } from ${quote(ownModule(PART_MODULES[name]))};`);
+  return `${imports.join("\n")} const parts = { ${names.map((name) => `${name}: ${name}Part`).join(", ")} };`;
 }
 
 function printRewritten(path: string | undefined): string {

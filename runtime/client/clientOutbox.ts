@@ -7,10 +7,11 @@
  */
 import type { Encoded } from "../wire/codec/block.ts";
 import { followPath } from "../wire/routing/fieldPaths.ts";
-import { printRejection, type WrittenPayload } from "../wire/schema/inputRules.ts";
+import type { WrittenPayload } from "../wire/schema/inputRules.ts";
+import { printRejection } from "../wire/schema/inputError.ts";
 import { argumentListOf } from "../system/argumentLists.ts";
-import { type DeployedHandler, type DeployedRole, type Deployment, receives } from "../system/deployment.ts";
-import { routeFinderOf, targetOf, type ReferencedNode } from "../system/targets.ts";
+import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
+import { receives, routeFinderOf, targetOf, type ReferencedNode } from "../system/targets.ts";
 import { findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { PayloadTooLarge } from "../wire/codec/payloadError.ts";

@@ -2,7 +2,7 @@
  * Ends the calls of a client at their deadlines. Nearly all calls are answered long before, so a call gets a timer of its
  * own only once a periodic review finds it still pending.
  */
-import { ProcessClock } from "../host/processClock.ts";
+import { ProcessClock } from "../parts/timers/processClock.ts";
 import type { CallTable } from "./callTable.ts";
 import type { PendingCall } from "./pendingCall.ts";
 

@@ -12,7 +12,7 @@ import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import { NodeReference, sendPayload } from "../system/references.ts";
 import type { LogicalAddress } from "../wire/address.ts";
-import { InputError } from "../wire/schema/inputRules.ts";
+import { InputError } from "../wire/schema/inputError.ts";
 import type { NodeClass } from "../system/system.ts";
 import type { Outcome } from "../system/replies.ts";
 

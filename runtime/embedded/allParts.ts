@@ -3,6 +3,7 @@ import * as coordination from "../parts/coordination/channels/coordinationPart.t
 import * as continuations from "../parts/async/asyncPart.ts";
 import * as durable from "../parts/durable/durability/durablePart.ts";
 import * as membrane from "../parts/membrane/membranePart.ts";
+import { timersPart } from "../parts/timers/timersPart.ts";
 import type { Parts } from "../host/interfaces/parts.ts";
 import { PART_MODULES } from "./loadParts.ts";
 
@@ -12,6 +13,7 @@ PART_MODULES.durable.module = durable;
 PART_MODULES.coordination.module = coordination;
 
 export const ALL_PARTS: Required<Parts> = {
+  timers: timersPart,
   async: continuations.asyncPart,
   membrane: membrane.membranePart,
   durable: durable.durablePart,

@@ -1,12 +1,13 @@
 /** Decides which optional parts the hosts of a process need, and imports those. */
 import type { Parts } from "../host/interfaces/parts.ts";
-import { roleSchemaOf } from "../wire/schema/inputRules.ts";
+import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
 import { sealedReplies } from "../system/coordinationLayout.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import { mayCapture, walkReferences } from "../state/walkReferences.ts";
 import { findEmptyContext } from "../wire/asyncContext.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import { FENCE } from "../wire/reservedHandlers.ts";
+import { timersPart } from "../parts/timers/timersPart.ts";
 import { OnDemand } from "./onDemand.ts";
 
 export const PART_MODULES = {
@@ -25,7 +26,7 @@ export async function loadParts(deployment: Deployment, only?: string): Promise<
   await findEmptyContext();
   const roles = [...deployment.roles.values()].filter(({ name }) => only === undefined || name === only);
   const servers = roles.filter(({ external }) => !external);
-  const { uses = ["promises", "journals"] } = deployment;
+  const uses = ["promises", "journals"];
   // The compiler has not read the author's classes inside an isolated entry, which may start timers.
   const hasEntries = servers.some(({ name }) => roleSchemaOf(deployment.schema, name)?.isolated !== undefined);
   const continues = hasEntries || servers.some((role) => uses.includes("promises") || mayContinue(role));
@@ -34,6 +35,7 @@ export async function loadParts(deployment: Deployment, only?: string): Promise<
   const hasFences = deployment.handlers.includes(FENCE);
   const coordinates = hasFences || roles.some(holdsMessages) || sealedReplies(deployment.table) !== undefined;
   return {
+    timers: timersPart,
     ...(continues && { async: (await PART_MODULES.async.load()).asyncPart }),
     ...((stores || lends) && { membrane: (await PART_MODULES.membrane.load()).membranePart }),
     ...(stores && { durable: (await PART_MODULES.durable.load()).durablePart }),

@@ -16,7 +16,7 @@ import { requireDataPath } from "./requireDataPath.ts";
 
 export const DEFERRED = {
   client: new OnDemand(() => import("../tcp/process/connect.ts")),
-  server: new OnDemand(() => import("../tcp/process/startNode.ts")),
+  server: new OnDemand(() => import("./server.ts")),
   threads: new OnDemand(() => import("../threads/startThreads.ts")),
   service: new OnDemand(() => import("../threads/service.ts")),
 };

@@ -4,7 +4,7 @@
  */
 import "../embedded/allParts.ts";
 import * as client from "../tcp/process/connect.ts";
-import * as server from "../tcp/process/startNode.ts";
+import * as server from "./server.ts";
 import * as service from "../threads/service.ts";
 import * as threads from "../threads/startThreads.ts";
 import { DEFERRED } from "./deferred.ts";

@@ -22,24 +22,23 @@ export type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts"
 export { unexported } from "../state/constants/moduleConstant.ts";
 export { partitionOf } from "../wire/routing/partitionOf.ts";
 export type { Bound, KeyValue, RoutingTable } from "../wire/routing/routingTable.ts";
-export { InputError } from "../wire/schema/inputRules.ts";
+export { InputError } from "../wire/schema/inputError.ts";
 export { invariantsOf, type NodeSnapshot, type Snapshot } from "../system/invariants.ts";
 export type { Program } from "../system/membership.ts";
 export { OutcomeUnknown } from "../system/replies.ts";
-export {
-  system,
-  instances,
-  type ClientDriver,
-  type ExternalClients,
-  type ExternalEvent,
-  type Invariant,
-  type NodeClass,
-  type Ports,
-  type RewrittenSystem,
-  type RoleInstances,
-  type SystemDefinition,
-  type SnapshotInvariant,
+export type {
+  ClientDriver,
+  ExternalClients,
+  ExternalEvent,
+  Invariant,
+  NodeClass,
+  Ports,
+  RewrittenSystem,
+  RoleInstances,
+  SystemDefinition,
+  SnapshotInvariant,
 } from "../system/system.ts";
+export { system, instances } from "../system/declareSystem.ts";
 export type { AccessOptions } from "../tcp/transport/clusterAccess.ts";
 export type { InstanceAddress } from "../wire/address.ts";
 export { readJournal, connect, service, start, startNode } from "./deferred.ts";

@@ -24,7 +24,7 @@ import type { EntryPoint, InstanceEvent, StepOutcome } from "./interfaces/step.t
 import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "./scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
-import { InputError } from "../wire/schema/inputRules.ts";
+import { InputError } from "../wire/schema/inputError.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise } from "../system/componentObject.ts";
@@ -32,7 +32,7 @@ import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
 import type { HostCounters, Watchdog } from "./hostOptions.ts";
 import type { Outbox } from "./outbox.ts";
-import type { OneShotTimers } from "./oneShotTimers.ts";
+import type { NamedTimers } from "./interfaces/timersPart.ts";
 import type { OwnershipCheck } from "./ownershipCheck.ts";
 
 /** The parts of a host that an activation commits or rolls back. */
@@ -48,7 +48,7 @@ export interface ActivationParts {
   readonly scope: HostScope;
   readonly continuations: ContinuationScheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
-  readonly oneShots: OneShotTimers | undefined;
+  readonly oneShots: NamedTimers | undefined;
   readonly durability: ActivationLog | undefined;
 }
 

@@ -15,7 +15,7 @@
  */
 import { withBinding, type NodeBinding } from "../../decorators/binding.ts";
 import { describeDurableClasses } from "../../decorators/markers.ts";
-import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/schema.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/reservedNames.ts";
 import type { ContinuationScheduler } from "./interfaces/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
@@ -49,9 +49,9 @@ import {
   type Method,
 } from "../system/componentObject.ts";
 import { createCounters, type ComponentHostOptions, type HostTimer } from "./hostOptions.ts";
-import { roleSchemaOf } from "../wire/schema/inputRules.ts";
+import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
 import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
-import { Journals } from "../state/journals.ts";
+import type { Journals } from "../state/journals.ts";
 import { plainState, stateOf } from "./plainState.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import type { Cause } from "../wire/cause.ts";
@@ -64,7 +64,7 @@ import {
   thawsPayloads,
   type InstanceRoutes,
 } from "./instanceRoutes.ts";
-import { OneShotTimers } from "./oneShotTimers.ts";
+import type { NamedTimers } from "./interfaces/timersPart.ts";
 import { OwnershipCheck } from "./ownershipCheck.ts";
 import { protectBuiltIns } from "./builtIns.ts";
 import { NodeReference, References } from "../system/references.ts";
@@ -148,8 +148,8 @@ export class HostAssembly {
   readonly continuations: ContinuationScheduler | undefined;
   /** Set at the start. A sibling's log may show this although the instance's own is empty. */
   hasNodeRunBefore: boolean | undefined;
-  readonly #journals = new Journals();
-  #oneShots: OneShotTimers | undefined;
+  #journals: Journals | undefined;
+  #oneShots: NamedTimers | undefined;
   readonly scope: HostScope;
 
   constructor(options: ComponentHostOptions) {
@@ -242,7 +242,7 @@ export class HostAssembly {
     return (payload) => codec.readMessage(payload, freezes);
   }
 
-  /** See {@link OneShotTimers.takeCause}. */
+  /** See {@link NamedTimers.takeCause}. */
   takeCauseOfTimer(handler: string, key: string | undefined): Cause | undefined {
     return this.#oneShots?.takeCause(handler, key);
   }
@@ -302,15 +302,17 @@ export class HostAssembly {
   /** Constructs the component's object, and learns to which components it forwards. */
   #constructObject(initial: InitialTimers): { readonly object: object; readonly forwardsTo: ReadonlySet<string> } {
     const { role, deployed, route } = this.routes;
+    const { parts } = this.options;
     const forwardsTo = new Set<string>();
     const object = this.#construct(deployed, initial, {
       component: (name) => {
         forwardsTo.add(name);
         return this.references.component(name);
       },
-      journal: () => this.#journals.create(),
+      journal: () => (this.#journals ??= this.#createJournals()).create(),
       timers: () => {
-        this.#oneShots ??= new OneShotTimers(this.scope, (timer, key) => this.ownership?.timer(timer, key));
+        const { NamedTimers: Timers } = requirePart(parts, "timers", this.instance);
+        this.#oneShots ??= new Timers(this.scope, (timer, key) => this.ownership?.timer(timer, key));
         return this.#oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
       },
     });
@@ -325,7 +327,7 @@ export class HostAssembly {
       const [holder, name] = locateField(object, field);
       Reflect.set(holder, name, shareOf(merge, Reflect.get(holder, name), this.instance.partition));
     }
-    this.#journals.nameAfterFields(object);
+    this.#journals?.nameAfterFields(object);
     return { object, forwardsTo };
   }
 
@@ -372,7 +374,7 @@ export class HostAssembly {
     if (coordinated.loans.size === 0 && !triggers.some(({ handler }) => isInitialTimer(handler))) return;
     const object = this.#construct(coordinated, initial, {
       component: (name) => this.references.component(name),
-      journal: () => new Journals().create(),
+      journal: () => this.#createJournals().create(),
       timers: () => ({}),
     });
     const methods = new Map(this.#findMethods(object, [...coordinated.loans.keys()], initial));
@@ -562,12 +564,16 @@ export class HostAssembly {
     const { parts, instance, storage } = this.options;
     const { role, deployed } = this.routes;
     const own = this.coordination?.own ?? [];
-    const protocolStores = deployed.durable.length > 0 || this.#journals.exist;
+    const protocolStores = deployed.durable.length > 0 || this.#journals !== undefined;
     const runtimeStores = deployed.route.remembersStart === true || own.length > 0;
     if (role.external || !(protocolStores || runtimeStores)) return undefined;
     const { Durability } = requirePart(parts, "durable", instance);
     if (storage === undefined)
       throw new Error(`${printInstance(instance)} has durable state, and was given no storage.`);
-    return new Durability(deployed.durable, storage(), this.#journals, own);
+    return new Durability(deployed.durable, storage(), this.#journals ?? this.#createJournals(), own);
+  }
+
+  #createJournals(): Journals {
+    return new (requirePart(this.options.parts, "durable", this.instance).Journals)();
   }
 }

@@ -15,7 +15,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress, UNLISTED } from "../wire/address.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
-import { printRejection } from "../wire/schema/inputRules.ts";
+import { printRejection } from "../wire/schema/inputError.ts";
 import {
   describeReset,
   type Backlog,
@@ -34,7 +34,8 @@ import type { TurnLimit } from "./turnLimit.ts";
 import { OpenRequests } from "./openRequests.ts";
 import { DRAIN_MILLISECONDS, isAbandoned } from "../system/lifetime.ts";
 import { type Message, detach } from "../wire/message.ts";
-import { ProcessClock, setLongInterval } from "./processClock.ts";
+import type { RealClock } from "./interfaces/timersPart.ts";
+import { setLongInterval } from "./longInterval.ts";
 import { isRefusal, describeFailure, describeDeadLetter } from "./thrownErrors.ts";
 import { MessageList, type Arrival } from "../wire/arrival.ts";
 import type { Burst } from "./burst.ts";
@@ -88,7 +89,7 @@ export class NodeRuntime implements Backlog {
   readonly #ports: PortCalls | undefined;
   readonly #options: NodeRuntimeOptions;
   readonly #timers: NodeJS.Timeout[] = [];
-  readonly #clocks = new Map<ComponentHost, ProcessClock>();
+  readonly #clocks = new Map<ComponentHost, RealClock>();
   readonly logs: OpenLog[] = [];
   /** Hosts whose start handlers have not run. */
   readonly #unstarted = new Set<ComponentHost>();
@@ -331,10 +332,10 @@ export class NodeRuntime implements Backlog {
   }
 
   #createHost(instance: DeployedInstance): ComponentHost {
-    const { replayed } = this.#options;
+    const { replayed, parts } = this.#options;
     const expire = (handler: string, key: string | undefined): boolean => {
       if (this.#isSuspended || host.coordination?.isStopped === true) return false;
-      if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
+      if (host.channels?.isFull === true) clock?.set(handler, key, TIMER_RETRY_MILLISECONDS);
       else {
         this.#countsOf(handler).activations++;
         const result = host.expire(handler, key);
@@ -342,11 +343,11 @@ export class NodeRuntime implements Backlog {
       }
       return true;
     };
-    const clock: ProcessClock = new ProcessClock(expire, replayed !== undefined);
+    const clock: RealClock | undefined = parts.timers && new parts.timers.Clock(expire, replayed !== undefined);
     const incarnation = (): number => this.#incarnation;
     const host: ComponentHost = new ComponentHost({
       deployment: this.#options.deployment,
-      parts: this.#options.parts,
+      parts,
       instance,
       get incarnation() {
         return incarnation();
@@ -374,7 +375,7 @@ export class NodeRuntime implements Backlog {
         keep: detach,
       },
     });
-    this.#clocks.set(host, clock);
+    if (clock !== undefined) this.#clocks.set(host, clock);
     return host;
   }
 

@@ -6,7 +6,7 @@
  */
 import { isNativeError } from "node:util/types";
 import { descriptorOf } from "../../decorators/metadata.ts";
-import { ERROR_CODES } from "../../decorators/schema.ts";
+import { ERROR_CODES } from "../../decorators/reservedNames.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import type { ActivationFailure, DeadLetter } from "./interfaces/step.ts";
 import { printInstance, printLogical } from "../wire/address.ts";

@@ -12,7 +12,6 @@
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { DeployedComponent, DeployedHandler } from "./deployment.ts";
 import type {
-  ComponentRoute,
   HandlerRoute,
   LoanRoute,
   ReplicatedRoute,
@@ -39,45 +38,6 @@ export class CoordinatorOfPartitions {
   get [Symbol.toStringTag](): string {
     return "Coordinator";
   }
-}
-
-/** Describes the first inconsistency in the coordination of a role, if there is one. */
-export function findCoordinationProblem({ components, handlers, timers }: RoleRoutes): string | undefined {
-  for (const [name, { coordinates, coordinator, partitions, partitioned }] of Object.entries(components)) {
-    if (coordinates !== undefined) {
-      if (components[coordinates]?.coordinator !== name) return `has a coordinator ${name} that no component uses`;
-      if (partitions !== 1 || partitioned) return `has a coordinator ${name} in several partitions`;
-    }
-    if (coordinator !== undefined && components[coordinator]?.coordinates !== name)
-      return `has a component ${name} that ${coordinator} does not coordinate`;
-  }
-  const routes: readonly (readonly [string, HandlerRoute])[] = Object.entries({ ...timers, ...handlers });
-  for (const [name, route] of routes) {
-    const { component, replicated, parks, internal } = route;
-    const problem = findLoanProblem(route, components[component]);
-    if (problem !== undefined) return `lets ${name} ${problem}`;
-    if (components[component]?.coordinates !== undefined) return `routes ${name} to a coordinator`;
-    if (replicated === undefined) continue;
-    if (components[component]?.coordinator === undefined)
-      return `replicates ${name}, and ${component} has no coordinator`;
-    if (parks !== undefined) return `replicates ${name}, which waits for an entry`;
-    if (internal === true) return `replicates ${name}, which other components forward to`;
-  }
-  return undefined;
-}
-
-function findLoanProblem(route: HandlerRoute, component: ComponentRoute | undefined): string | undefined {
-  const { borrows, escalates, replicated, parks, draws, internal } = route;
-  if (borrows === undefined) return escalates && "escalate without a loan";
-  if (component?.coordinator === undefined || component.state === undefined)
-    return "borrow from a component without a coordinator or a list of its state";
-  if ((replicated ?? parks ?? draws) !== undefined || internal === true)
-    return "borrow, although it is replicated, forwarded or parked, or draws its key";
-  const { state, owners = {}, merges = {}, replicates = [], lent = [] } = component;
-  const keyed = Object.keys(owners).filter((field) => typeof state[field] === "object");
-  const lendable = [...keyed, ...Object.keys(merges), ...replicates, ...lent];
-  const field = Object.keys(borrows).find((borrowed) => !lendable.includes(borrowed));
-  return field && `borrow ${field}, which the partitions cannot lend`;
 }
 
 /** Returns the component at which a handler's messages arrive, or at which its timer fires. */

@@ -14,7 +14,8 @@ import { isDate } from "../wire/codec/dates.ts";
 import { walkReferences } from "../state/walkReferences.ts";
 import { classNameOf, classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../decorators/binding.ts";
-import { alternativesOf, type Definitions, type Schema } from "../../decorators/schema.ts";
+import type { Definitions, Schema } from "../../decorators/schema.ts";
+import { alternativesOf } from "../../decorators/schemaTests.ts";
 import { hasNativePrivates } from "../state/hiddenProperties.ts";
 
 /**

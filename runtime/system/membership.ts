@@ -7,17 +7,11 @@
  * the role `Leader`, or names a role that the system lacks.
  */
 import { roleOf, triggersOf } from "../wire/routing/roleHandlers.ts";
-import { deploy, type Deployment, type DeploymentOptions } from "./deployment.ts";
-import {
-  configurationOf,
-  externalClientsOf,
-  externalIds,
-  passiveClients,
-  passiveDriver,
-  type ExternalClients,
-  type RewrittenSystem,
-  type SystemDefinition,
-} from "./system.ts";
+import type { Deployment } from "./deployment.ts";
+import { deploy, type DeploymentOptions } from "./deploy.ts";
+import type { ExternalClients, RewrittenSystem, SystemDefinition } from "./system.ts";
+import { configurationOf, externalClientsOf, externalIds } from "./systemNodes.ts";
+import { passiveClients, passiveDriver } from "./passiveDrivers.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import { DEFAULT_DEADLINE } from "../../decorators/markers.ts";
 
@@ -163,4 +157,9 @@ function requireSameNames(kind: string, declared: readonly string[], listed: obj
 /** Lists the instances of the roles that are not external. They precede those of external roles. */
 export function serverInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
   return instances.filter(({ role }) => roles.get(role)?.external === false);
+}
+
+/** Lists the external instances that issue operations. */
+export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
+  return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
 }

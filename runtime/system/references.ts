@@ -15,7 +15,7 @@ import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts"
 import { type DeployedNode, type LogicalAddress, UNLISTED } from "../wire/address.ts";
 import { roleOf } from "../wire/routing/roleHandlers.ts";
 import { rememberView } from "../state/membraneViews.ts";
-import { howToAddClients } from "./system.ts";
+import { howToAddClients } from "./passiveDrivers.ts";
 import { routeFinderOf, targetOf, type ReferencedNode } from "./targets.ts";
 
 /** Collects the messages of the running activation. */

@@ -27,3 +27,10 @@ export function targetOf(role: DeployedRole, id: string): ReferencedNode {
   const instances = role.instances.get(id) ?? (role.isOpen ? [[unlistedInstance(role.name, id)]] : []);
   return { role: role.name, id, node: instances[0]?.[0]?.node, instances };
 }
+
+/** Tests whether other nodes can send a message of this name to a role. */
+export function receives({ handlers }: DeployedRole, message: string): boolean {
+  const direct = handlers.get(message);
+  if (direct !== undefined) return !direct.internal && direct.message === message;
+  return [...handlers.values()].some((handler) => handler.message === message);
+}

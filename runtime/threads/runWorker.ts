@@ -8,10 +8,14 @@ import { lookaheadSourceOf } from "../host/interfaces/lookahead.ts";
 import { watchMethods } from "../host/scope/hostScope.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { initialStateOf } from "../system/initialState.ts";
-import { deployMembership } from "../system/membership.ts";
+import type { Parts } from "../host/interfaces/parts.ts";
+import { layOut } from "../system/layOut.ts";
+import { passiveDriver } from "../system/passiveDrivers.ts";
+import { findEmptyContext } from "../wire/asyncContext.ts";
+import type { Validation } from "../wire/schema/inputRules.ts";
+import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
 import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import type { DeployedInstance } from "../wire/address.ts";
-import { loadParts, PART_MODULES } from "../embedded/loadParts.ts";
 import { digestsOfConstants } from "../tcp/cluster/startingValues.ts";
 import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
@@ -30,12 +34,17 @@ import type {
 
 type LaterCommand = Exclude<WorkerCommand, "inspect" | "open">;
 
-/**
- * Hosts this thread's instances. Any error ends the thread, and with it the system.
- *
- * @param modules The modules that export the roles.
- */
-export async function runWorker(modules: readonly object[], rewritten: RewrittenSystem | undefined): Promise<void> {
+/** What the linker passes; see plugin/link/entries.ts. */
+export interface WorkerProgram {
+  /** The modules that export the roles. */
+  readonly modules: readonly object[];
+  readonly rewritten: RewrittenSystem | undefined;
+  readonly parts: Parts & { readonly validation?: Validation };
+}
+
+/** Hosts this thread's instances. Any error ends the thread, and with it the system. */
+export async function runWorker(program: WorkerProgram): Promise<void> {
+  const { parts } = program;
   const setup = (workerData as { readonly riven: WorkerSetup }).riven;
   const { system, data, thread, threads, ports, backlogs, causes, activity } = setup;
   const main = parentPort as MessagePort;
@@ -43,13 +52,12 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   watchMethods(noteActivity(activity, (method) => report({ kind: "method", method })));
   // Packages may extend the built-ins here as they may on the main thread.
   leaveBuiltInsUnlocked();
-  const deployment = deployCopy(system, modules, rewritten);
-  const parts = await loadParts(deployment);
+  const deployment = deployCopy(system, program);
+  await findEmptyContext();
   const instances = instancesOfWorker(deployment, thread, ports.length - 1);
-  const durable = parts.durable && (await PART_MODULES.durable.load());
   await once(main, "message"); // inspect
-  const reports = data === undefined ? undefined : durable?.inspectOwnLogs(deployment, data, instances);
-  report({ kind: "done", answer: reports ?? new Map() });
+  const reports = data === undefined ? undefined : parts.durable?.inspectOwnLogs(deployment, data, instances);
+  report({ kind: "done", answer: (reports ?? new Map()) as Answers["inspect"] });
   await once(main, "message"); // open
   let transport: ThreadTransport;
   const runtime: NodeRuntime = new NodeRuntime({
@@ -106,17 +114,20 @@ export async function runWorker(modules: readonly object[], rewritten: Rewritten
   });
 }
 
-function deployCopy(data: SystemData, modules: readonly object[], built: RewrittenSystem | undefined): Deployment {
-  const { roles: listed, buffers, membership, ...settings } = data;
+function deployCopy(data: SystemData, { modules, rewritten: built, parts }: WorkerProgram): Deployment {
+  const { name, checkOwnership = true, buffers, isRewritten, partitions } = data;
   for (const bytes of buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
-  const roles = listed.map(({ className, configurations }) => ({
-    role: findRole(className, modules),
-    ids: Object.keys(configurations),
-    configurations,
-  }));
-  const rewritten = built && withRoutesOf(built, Object.keys(membership.roles));
-  const schema = { ...settings.schema, importedClasses: built?.schema?.importedClasses };
-  return { ...deployMembership({ system: { ...settings, schema, roles }, rewritten }, membership), isOnThread: true };
+  const schema = { ...data.schema, importedClasses: built?.schema?.importedClasses };
+  const members = data.members.map((nodes) => {
+    const { external = false, handlers = {} } = roleSchemaOf(schema, nodes.role) ?? {};
+    const roleClass = external ? passiveDriver(nodes.role, Object.keys(handlers)) : findRole(nodes.className, modules);
+    return { ...nodes, roleClass };
+  });
+  const roles = members.map(({ role }) => role);
+  const rewritten = isRewritten ? built && withRoutesOf(built, roles) : undefined;
+  const system = { name, checkOwnership, roles: [] };
+  const { validation } = parts;
+  return { ...layOut({ system, members, clients: 1, rewritten, schema, partitions, validation }), isOnThread: true };
 }
 
 function findRole(className: string, modules: readonly object[]): NodeClass {

@@ -1,14 +1,14 @@
 /** Describes a system in a form that can be copied to another thread. */
 import { isFullyDigested, partsOf } from "../state/constants/digests.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
-import { roleSchemaOf } from "../wire/schema/inputRules.ts";
+import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import type { Membership } from "../system/membership.ts";
 import type { SystemData } from "./workerProtocol.ts";
 
 /** @throws Error when the system has no schema, or an argument of a constructor is not plain data. */
-export function systemDataOf(deployment: Deployment, membership: Membership): SystemData {
-  const { system, schema } = deployment;
+export function systemDataOf(deployment: Deployment, { partitions }: Membership): SystemData {
+  const { system, schema, rewritten: isRewritten } = deployment;
   if (schema === undefined) {
     throw new Error(
       `The system "${system.name}" has no schema, which threads need. ` +
@@ -17,14 +17,17 @@ export function systemDataOf(deployment: Deployment, membership: Membership): Sy
   }
   const servers = [...deployment.roles.values()].filter(({ external }) => !external);
   for (const role of servers) requirePlainArguments(role, deployment);
-  const roles = servers.map(({ roleClass, configurations }) => ({
+  const members = [...deployment.roles.values()].map(({ name: role, roleClass, nodes, configurations, isOpen }) => ({
+    role,
     className: roleClass.name,
-    configurations: Object.fromEntries(configurations),
+    ids: nodes.map(({ id }) => id),
+    configurations,
+    isOpen,
   }));
   const { name, checkOwnership = true } = system;
   // A class cannot be copied. A worker finds these in its own copy of the program.
   const types = { ...schema, importedClasses: undefined };
-  return { name, checkOwnership, roles, buffers: buffersIn(roles), schema: types, membership };
+  return { name, checkOwnership, members, buffers: buffersIn(members), schema: types, isRewritten, partitions };
 }
 
 /** The copy of an instance would silently lose its class. */

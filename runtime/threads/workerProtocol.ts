@@ -3,20 +3,18 @@ import type { MessagePort } from "node:worker_threads";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { LogReports } from "../parts/durable/durability/inspectData.ts";
 import type { StartingValue } from "../state/constants/digests.ts";
-import type { Membership } from "../system/membership.ts";
+import type { Members } from "../system/layOut.ts";
 import type { SystemDefinition } from "../system/system.ts";
 
 /** A system as data. Classes cannot cross threads, so each worker finds them in its own copy of the program. */
 export interface SystemData extends Pick<SystemDefinition, "name" | "checkOwnership"> {
-  /** The name of each role's class, and the constructor arguments of its nodes, by id. */
-  readonly roles: readonly {
-    readonly className: string;
-    readonly configurations: { readonly [id: string]: readonly unknown[] };
-  }[];
+  /** The nodes of each role, with their constructors' arguments. */
+  readonly members: readonly (Omit<Members, "roleClass"> & { readonly role: string; readonly className: string })[];
   /** The Buffers among those arguments, which arrive as plain `Uint8Array`s. */
   readonly buffers: readonly Uint8Array[];
   readonly schema: ProtocolSchema;
-  readonly membership: Membership;
+  readonly isRewritten: boolean;
+  readonly partitions: number | undefined;
 }
 
 /** A worker finds this in `workerData.riven`. */

@@ -6,7 +6,7 @@
  *
  * The events that resume this handler are called `charge@reply`, or `charge@deadline`, and `buy@timer`.
  */
-import { ALL_INITIAL_TIMERS } from "../../decorators/schema.ts";
+import { ALL_INITIAL_TIMERS } from "../../decorators/reservedNames.ts";
 
 /**
  * The control messages of the barrier.

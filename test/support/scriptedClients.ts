@@ -1,11 +1,12 @@
 /** Simulates a system whose clients send given messages, whatever their types. */
 import { currentBinding } from "../../decorators/binding.ts";
-import { deploy } from "../../runtime/system/deployment.ts";
+import { deploy } from "../../runtime/system/deploy.ts";
 import { ISSUE_OPERATION, roleOf, triggersOf } from "../../runtime/wire/routing/roleHandlers.ts";
 import type { Move } from "../../tools/simulator/moves.ts";
 import type { Scheduler } from "../../tools/simulator/schedulers/scheduler.ts";
 import { simulate, type SimulatedRun } from "../../tools/simulator/index.ts";
-import { externalClientsOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
+import { externalClientsOf } from "../../runtime/system/systemNodes.ts";
 
 /** The id of the client, the receiver as `Role.handler` or `Role/id.handler`, and the payload. */
 export type ScriptedMessage = readonly [client: string, target: string, payload?: unknown];

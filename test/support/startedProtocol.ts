@@ -1,7 +1,7 @@
 /** Loads an accepted fixture as a process does, to see what becomes of a change to its constants. */
 import { freezeConstants } from "../../runtime/state/constants/freezeConstants.ts";
 import { freezeRoles } from "../../runtime/state/constants/freezeRoles.ts";
-import { rolesToFreeze } from "../../runtime/system/deployment.ts";
+import { rolesToFreeze } from "../../runtime/system/layOut.ts";
 import type { RewrittenSystem } from "../../runtime/system/system.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { checkFixture, type CheckedFixture, type Fixture } from "./fixtures.ts";

@@ -5,14 +5,11 @@ import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { REFUSING_TRAPS, TrackedRecord } from "../../runtime/parts/membrane/trackedRecord.ts";
 import type { RawRecord } from "../../runtime/state/properties.ts";
-import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
-import {
-  instances,
-  passiveDriver,
-  type NodeClass,
-  type RewrittenSystem,
-  type SystemDefinition,
-} from "../../runtime/system/system.ts";
+import type { Deployment } from "../../runtime/system/deployment.ts";
+import { deploy } from "../../runtime/system/deploy.ts";
+import type { NodeClass, RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
+import { passiveDriver } from "../../runtime/system/passiveDrivers.ts";
+import { instances } from "../../runtime/system/declareSystem.ts";
 import { messageTo } from "../support/messages.ts";
 import { payloadOf } from "../fuzz/grammar/instance.ts";
 import { CLIENTS, type FuzzedProgram } from "../fuzz/grammar/printProgram.ts";

@@ -1,5 +1,5 @@
 /** Compilation is deterministic, and an empty rewrite changes no behaviour. */
-import { deploy } from "../../runtime/system/deployment.ts";
+import { deploy } from "../../runtime/system/deploy.ts";
 import { randomScheduler, simulate } from "../../tools/simulator/index.ts";
 import {
   removeScratchFolder,

@@ -3,7 +3,8 @@
  * one at a time, so for most protocols the workload alone determines the replies.
  */
 import { printInOrder } from "../../runtime/index.ts";
-import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
+import type { Deployment } from "../../runtime/system/deployment.ts";
+import { deploy } from "../../runtime/system/deploy.ts";
 import {
   randomScheduler,
   simulate,

@@ -11,14 +11,8 @@
  *
  * With `n: unknown`, the same handler is refused, because `clear` may run.
  */
-import {
-  alternativesOf,
-  isOpaqueRecord,
-  isTimerSchema,
-  type Definitions,
-  type NamedSchema,
-  type Schema,
-} from "../../../decorators/schema.ts";
+import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
+import { alternativesOf, isOpaqueRecord, isTimerSchema } from "../../../decorators/schemaTests.ts";
 import type { Span } from "../../model/span.ts";
 import { assumeClosed, REST, setTypedArrayClass, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
 import type { CreationPhase } from "./values.ts";

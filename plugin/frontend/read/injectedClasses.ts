@@ -3,7 +3,7 @@
  * a timer keeps the original.
  */
 import { ts, type ClassDeclaration } from "ts-morph";
-import { alternativesOf } from "../../../decorators/schema.ts";
+import { alternativesOf } from "../../../decorators/schemaTests.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import type { OpenProject } from "../project/project.ts";

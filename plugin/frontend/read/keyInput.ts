@@ -1,5 +1,6 @@
 import { ts } from "ts-morph";
-import { type Schema, alternativesOf, type NamedSchema } from "../../../decorators/schema.ts";
+import type { Schema, NamedSchema } from "../../../decorators/schema.ts";
+import { alternativesOf } from "../../../decorators/schemaTests.ts";
 import type { HandlerDeclaration } from "../../core/declarations.ts";
 import { type TypeDescriber, named, unionOf } from "../types/describeType.ts";
 

@@ -1,12 +1,6 @@
 /** Derives the rules that the runtime enforces for the proofs of a plan, and for no other system. */
-import {
-  alternativesOf,
-  type Definitions,
-  type PlanRules,
-  type ProtocolSchema,
-  type Schema,
-  type ValuePath,
-} from "../../../decorators/schema.ts";
+import type { Definitions, PlanRules, ProtocolSchema, Schema, ValuePath } from "../../../decorators/schema.ts";
+import { alternativesOf } from "../../../decorators/schemaTests.ts";
 import { findComparedValues } from "../../analysis/comparisons/comparedValues.ts";
 import type { ValuePart } from "../../analysis/comparisons/traceValues.ts";
 import type { Reliance } from "../../model/component.ts";

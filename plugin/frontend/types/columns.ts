@@ -2,7 +2,8 @@
  * Derives the columns of a message from the schema against which the runtime validates it. The checker's view of the
  * same type would claim too much: for the checker, `{ id: string } | Record<string, string>` always has an `id`.
  */
-import { alternativesOf, type Definitions, type Schema } from "../../../decorators/schema.ts";
+import type { Definitions, Schema } from "../../../decorators/schema.ts";
+import { alternativesOf } from "../../../decorators/schemaTests.ts";
 import type { Column, Shape } from "../../model/protocol.ts";
 import type { Primitive } from "../../model/term.ts";
 

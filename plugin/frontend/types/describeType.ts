@@ -1,13 +1,8 @@
 /** Translates the checker's types to schemas. */
 import { ts } from "ts-morph";
 import { isPrivateName } from "../syntax/privateNames.ts";
-import {
-  isOpaqueRecord,
-  type Definitions,
-  type EnumMember,
-  type NamedSchema,
-  type Schema,
-} from "../../../decorators/schema.ts";
+import type { Definitions, EnumMember, NamedSchema, Schema } from "../../../decorators/schema.ts";
+import { isOpaqueRecord } from "../../../decorators/schemaTests.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { declaredName, globalType } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";

@@ -1,5 +1,6 @@
 /** Finds the discriminated union in the type of a payload, and narrows the type to each of its variants. */
-import { alternativesOf, type Definitions, type ObjectSchema, type Schema } from "../../../decorators/schema.ts";
+import type { Definitions, ObjectSchema, Schema } from "../../../decorators/schema.ts";
+import { alternativesOf } from "../../../decorators/schemaTests.ts";
 import type { Variant } from "../../model/protocol.ts";
 
 export interface PayloadVariant {

@@ -8,7 +8,8 @@ import type { Journals } from "../../state/journals.ts";
 import type { FieldSlot } from "../../state/changes.ts";
 import type { TrackedState } from "../../state/membrane.ts";
 import type { RuntimeState } from "../../state/runtimeState.ts";
-import type { InstanceAddress } from "../../wire/address.ts";
+import type { Deployment } from "../../system/deployment.ts";
+import type { DeployedInstance, InstanceAddress } from "../../wire/address.ts";
 
 export interface DurablePart {
   /**
@@ -31,6 +32,13 @@ export interface DurablePart {
     listed: readonly { readonly prototype: unknown }[],
     initial: readonly unknown[],
   ) => (value: unknown) => void;
+  readonly Journals: new () => Journals;
+  /** Reads the logs of some instances, and returns what the holder of the directory needs to know about them. */
+  inspectOwnLogs(
+    deployment: Deployment,
+    data: string,
+    instances: readonly DeployedInstance[],
+  ): ReadonlyMap<string, unknown>;
   /** Opens the log of an instance in a data directory. */
   openLog(data: string, instance: InstanceAddress, events: LogEvents): OpenLog;
   /** Explains how to repair a log that does not belong with that of a sibling. */

@@ -1,33 +1,28 @@
 /**
- * The host imports no optional part. The creator of a host passes those that its system needs.
+ * The host imports no optional part. The entry that the linker generates imports those that the compiler has named.
  *
- * A class with `count = 0` and `@On() add() { this.count++; }` loads none. One with `@Durable() count` needs `durable`
- * and `membrane`, and fails to start with a clear error if a stale build has left them out.
+ * A class with `count = 0` and `@On() add() { this.count++; }` links none. One with `@Durable() count` needs `durable`
+ * and `membrane`.
  */
 import { printInstance, type InstanceAddress } from "../../wire/address.ts";
 import type { AsyncPart } from "./asyncPart.ts";
 import type { CoordinationPart } from "./coordinationPart.ts";
 import type { DurablePart } from "./durablePart.ts";
 import type { MembranePart } from "./membranePart.ts";
+import type { TimersPart } from "./timersPart.ts";
 
 export interface Parts {
+  readonly timers?: TimersPart;
   readonly async?: AsyncPart;
   readonly membrane?: MembranePart;
   readonly durable?: DurablePart;
   readonly coordination?: CoordinationPart;
 }
 
-const FEATURES = {
-  async: "promises, timers or requests",
-  membrane: "a log or loans",
-  durable: "durable state",
-  coordination: "channels or barriers",
-};
-
 export function missingPart(name: keyof Parts, instance: InstanceAddress): Error {
   return new Error(
-    `${printInstance(instance)} uses ${FEATURES[name]}, but the runtime's ${name} part is not loaded, because the ` +
-      "build found no such use. Build it again: riven build.",
+    `${printInstance(instance)} needs the runtime's ${name} part, which is not linked, because the build found no use ` +
+      "for it. Build it again: riven build.",
   );
 }
 

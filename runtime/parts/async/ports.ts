@@ -4,14 +4,14 @@
  */
 import { BOUND } from "../../../decorators/binding.ts";
 import type { PortCalls, PortCallsOptions } from "../../host/interfaces/asyncPart.ts";
-import { roleSchemaOf } from "../../wire/schema/inputRules.ts";
+import { roleSchemaOf } from "../../wire/schema/roleSchema.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../../system/deployment.ts";
 import type { MessageSender } from "../../system/references.ts";
 import { targetOf } from "../../system/targets.ts";
 import { describeError } from "../../system/errors.ts";
 import { rejectionTo } from "../../system/rejectionTo.ts";
 import { replyTo, type Request } from "../../system/replies.ts";
-import { PORT_NODE } from "../../system/system.ts";
+import { PORT_NODE } from "../../system/systemNodes.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../../wire/address.ts";
 import { inContextOf, inEmptyContext } from "../../wire/asyncContext.ts";
 import { copyPayload } from "../../wire/codec/messageCodec.ts";

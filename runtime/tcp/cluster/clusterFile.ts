@@ -7,7 +7,7 @@ import type { Deployment } from "../../system/deployment.ts";
 import { roleOf } from "../../wire/routing/roleHandlers.ts";
 import { findPartitionsProblem } from "../../wire/routing/withPartitions.ts";
 import { deployMembership, serverInstances, type Membership, type Program } from "../../system/membership.ts";
-import { configurationOf } from "../../system/system.ts";
+import { configurationOf } from "../../system/systemNodes.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../../wire/address.ts";
 
 export const CLUSTER_FILE = "riven.cluster.json";

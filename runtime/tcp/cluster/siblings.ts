@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import { findDifference, type StartingValue } from "../../state/constants/digests.ts";
 import { digest } from "../../wire/routing/tableVersion.ts";
-import { configurationOf } from "../../system/system.ts";
+import { configurationOf } from "../../system/systemNodes.ts";
 import { nodeOfProcess, type ClusterFile, type ClusterProcess } from "./clusterFile.ts";
 
 /** Describes which process hosts which instances of a node. */

@@ -5,7 +5,7 @@
  */
 import { digestsOf, type IsExempt, type StartingValue } from "../../state/constants/digests.ts";
 import { findConstant, hasIdentity, mayChange, type ModuleConstant } from "../../state/constants/moduleConstant.ts";
-import { roleSchemaOf } from "../../wire/schema/inputRules.ts";
+import { roleSchemaOf } from "../../wire/schema/roleSchema.ts";
 import { isCopyable } from "../../system/isCopyable.ts";
 import type { DeployedRole, Deployment } from "../../system/deployment.ts";
 import { initialStateOf } from "../../system/initialState.ts";

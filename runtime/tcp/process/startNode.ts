@@ -5,8 +5,9 @@ import { contractOf } from "../cluster/contract.ts";
 import { settingsOf, siblingDigest } from "../cluster/siblings.ts";
 import { startingValuesOf } from "../cluster/startingValues.ts";
 import { topologyOf } from "../cluster/topology.ts";
-import { configurationOf } from "../../system/system.ts";
-import { loadParts } from "../../embedded/loadParts.ts";
+import { configurationOf } from "../../system/systemNodes.ts";
+import type { Parts } from "../../host/interfaces/parts.ts";
+import { findEmptyContext } from "../../wire/asyncContext.ts";
 import { standardLog } from "../../embedded/logStream.ts";
 import { deployMembership, type Program } from "../../system/membership.ts";
 import { requireCurrent } from "../../system/requireCurrent.ts";
@@ -69,7 +70,7 @@ function digestOfClasses({ roles }: Deployment, role: string): string {
 }
 
 /** Implements `startNode` of `riven/runtime`, which documents it. */
-export async function startNode(options: StartNodeOptions, onHold?: OnHold): Promise<RunningNode> {
+export async function startNode(options: StartNodeOptions, parts: Parts, onHold?: OnHold): Promise<RunningNode> {
   const access = openAccess(options);
   const { file, security } = access;
   const described = requireProcess(file, options.process);
@@ -86,7 +87,7 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   const listed = configurationOf(file.roles[node.role] ?? {}, node.id)?.length ?? 0;
   if (listed > 0) log(`The cluster file replaces the first ${String(listed)} of the arguments in run.ts.`, "info");
   const contract = contractOf(deployment, options.build ?? digestOfClasses(deployment, node.role));
-  const parts = await loadParts(deployment, node.role);
+  await findEmptyContext();
   const address = parseAddress(described.address);
   const directory = new ProcessDirectory(options.data, deployment, file, described, instances);
   let monitor: Monitor | undefined;

@@ -1,5 +1,6 @@
 /** Parses and validates the lines that a client sends to a relay. */
-import { type Deployment, receives } from "../../system/deployment.ts";
+import type { Deployment } from "../../system/deployment.ts";
+import { receives } from "../../system/targets.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
 import type { ClientMessage } from "../../client/proxyDriver.ts";
 import { visibleDataOf } from "../../system/errors.ts";

@@ -9,15 +9,8 @@
  * A schema is compiled once to closures. For a given schema, a check takes time linear in the size of the value, even a
  * hostile one.
  */
-import {
-  isOpaqueRecord,
-  isTimerSchema,
-  type Definitions,
-  type NamedSchema,
-  type ObjectSchema,
-  type Schema,
-  type TupleSchema,
-} from "../../../decorators/schema.ts";
+import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../../decorators/schema.ts";
+import { isOpaqueRecord, isTimerSchema } from "../../../decorators/schemaTests.ts";
 import { classNameOf, classOf, HEADROOM, kindOf, MAX_NESTING, type DataKind } from "../codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
 import { isDate } from "../codec/dates.ts";

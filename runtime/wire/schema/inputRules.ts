@@ -11,13 +11,7 @@
  * This handler accepts `{ id: "b1" }` from a `Participant`. It refuses the same message from a `Client`, because the
  * type of `from` does not name that role.
  */
-import {
-  omitting,
-  type HandlerSchema,
-  type ProtocolSchema,
-  type RoleSchema,
-  type Schema,
-} from "../../../decorators/schema.ts";
+import type { HandlerSchema, ProtocolSchema, Schema } from "../../../decorators/schema.ts";
 import { forInspection, type Encoded } from "../codec/block.ts";
 import type { PayloadRules } from "../codec/payloadRules.ts";
 import { HEADROOM } from "../codec/plainData.ts";
@@ -26,22 +20,7 @@ import type { MessageCodec } from "../codec/messageCodec.ts";
 import { createValidator, findMismatch } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { typeChecksOf } from "./typeChecksOf.ts";
-
-/**
- * Thrown at the send statement of an external role when the handler does not accept the message. The error's message
- * names the handler, and the path of the wrong value or the permitted senders.
- *
- * @example
- * try {
- *   this.store.put(untrusted);
- * } catch (error) {
- *   if (!(error instanceof InputError)) throw error;
- *   console.warn(error.message);
- * }
- */
-export class InputError extends Error {
-  override readonly name = "InputError";
-}
+import { roleSchemaOf } from "./roleSchema.ts";
 
 export interface InputRules {
   /** Returns the reason why the handler does not accept messages from a role. */
@@ -77,11 +56,6 @@ export interface WrittenPayload {
   /** See outline.ts. If it is present, it is cheaper to read than `payload`. */
   readonly outline?: unknown;
   readonly problem?: never;
-}
-
-/** Returns the schema of a role; undefined when there is no schema, or the role is declared outside the protocol. */
-export function roleSchemaOf(schema: ProtocolSchema | undefined, role: string): RoleSchema | undefined {
-  return schema !== undefined && Object.hasOwn(schema.roles, role) ? schema.roles[role] : undefined;
 }
 
 /** Creates the rules of one message handler; undefined when the schema does not describe its role. */
@@ -167,25 +141,18 @@ const CLIENT_HEADROOM = 2 * HEADROOM;
 /** The path of a NaN contains property names, whose length the sender chooses. */
 const LONGEST_PROBLEM = 1_000;
 
-/** Formats a rejection for the sender and the log. */
-export function printRejection(sender: string, role: string, handler: string, problem: string): string {
-  return `${role}.${handler} rejected a message from ${sender}: ${problem}.`;
+/** Returns the reason why a value does not have the declared type of a reply. */
+function findReplyProblem(
+  reply: Schema | undefined,
+  value: unknown,
+  schema: ProtocolSchema | undefined,
+): string | undefined {
+  const mismatch = reply && findMismatch(reply, value, schema?.definitions);
+  const isAbsent = value === undefined || value === null;
+  const fix = isAbsent ? `. If that is intended, add \`| ${String(value)}\` to the type of the result` : "";
+  return mismatch && printMismatch("reply", mismatch) + fix;
 }
 
-/** Describes the first constructor argument that does not have its parameter's type, if there is one. */
-export function findArgumentProblem(
-  schema: ProtocolSchema | undefined,
-  role: string,
-  values: readonly unknown[],
-  strictness: "argument" | "analysed" = "argument",
-): string | undefined {
-  const { parameters: declared = [], rest, omitted } = roleSchemaOf(schema, role) ?? {};
-  const parameters = strictness === "analysed" ? omitting(omitted, declared, schema?.definitions ?? {}) : declared;
-  for (const [index, parameter] of [...parameters, ...(rest === undefined ? [] : [rest])].entries()) {
-    const value = parameter === rest ? values.slice(index) : values[index];
-    if (value === undefined && parameter.optional === true) continue;
-    const mismatch = createValidator(parameter.schema, schema?.definitions ?? {}, strictness)(value);
-    if (mismatch !== undefined) return printMismatch(parameter.name, mismatch);
-  }
-  return undefined;
-}
+export const validationPart = { createInputRules, findReplyProblem };
+
+export type Validation = typeof validationPart;

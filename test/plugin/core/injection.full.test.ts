@@ -1,7 +1,8 @@
 /** The arguments of a role's constructor: functions, helpers and stores. */
 import { join } from "node:path";
-import { omitting, type Schema } from "../../../decorators/schema.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import type { Schema } from "../../../decorators/schema.ts";
+import { omitting } from "../../../decorators/omittedArguments.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { checkFixture, removeScratchFolder, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { expectVerified, serverFixture } from "../../support/serverFixture.ts";

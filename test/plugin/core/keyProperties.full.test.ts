@@ -1,6 +1,6 @@
 /** Keys that are read from the property in which each entry of a map holds its own key. */
 import { join } from "node:path";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { checkFixture, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";

@@ -1,5 +1,5 @@
 /** Emission of durable fields, journals, one-shot timers and recovery handlers. */
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { checkFixture, removeScratchFolder, loadBoth, readFixture } from "../../support/fixtures.ts";
 
 const fixture = readFixture("outbox-by-order");

@@ -1,7 +1,8 @@
 import { inferMessageFlow } from "../../../plugin/analysis/footprints/inferMessageFlow.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
-import { deploy, receives } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { receives } from "../../../runtime/system/targets.ts";
 import { ClientInput } from "../../../runtime/host/clientInput.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { messageTo } from "../../support/messages.ts";

@@ -3,7 +3,7 @@ import { LENGTH_BYTES } from "../../../runtime/batches/batchFormat.ts";
 import { numberingOf, type Numbering } from "../../../runtime/batches/numbering.ts";
 import { PeerAddresses, type Peer } from "../../../runtime/batches/peerAddresses.ts";
 import { ReceivedBatch, type BatchSource } from "../../../runtime/batches/receivedBatch.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { unlistedInstance, type DeployedInstance } from "../../../runtime/wire/address.ts";
 import { ByteBlock } from "../../../runtime/wire/codec/block.ts";
 import { createMessage, type Message, type MessageParts } from "../../../runtime/wire/message.ts";

@@ -2,8 +2,8 @@ import { On, Role } from "../../../decorators/index.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import { deployProxies } from "../../../runtime/client/proxyDriver.ts";
 import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import { instances } from "../../../runtime/system/system.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { instances } from "../../../runtime/system/declareSystem.ts";
 
 @Role()
 class Server {

@@ -1,6 +1,7 @@
 /** A small banking system for the runtime tests. */
 import { component, Every, On, OnStart, peer, peers, Role, self, type Ref } from "../../../decorators/index.ts";
-import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
+import type { RewrittenSystem } from "../../../runtime/system/system.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 
 export interface Deposit {
   readonly id: string;

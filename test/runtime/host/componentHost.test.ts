@@ -1,12 +1,13 @@
 import { On, Role, type Ref } from "../../../decorators/index.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
-import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import type { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import { createHost, type HostOptions } from "../../support/observedHost.ts";
 import { type Message, MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../../../runtime/wire/message.ts";
 import { printInstance, type DeployedInstance } from "../../../runtime/wire/address.ts";
 import { partitionOf } from "../../../runtime/wire/routing/partitionOf.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { banking, Depositor, rewrittenBanking, type Customer } from "./banking.ts";
 import type { ActivationFailure, DeadLetter } from "../../../runtime/host/interfaces/step.ts";
 import { messageTo } from "../../support/messages.ts";

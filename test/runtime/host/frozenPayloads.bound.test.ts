@@ -1,7 +1,7 @@
 import { On, Role } from "../../../decorators/index.ts";
 import { createHost } from "../../support/observedHost.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { messageTo } from "../../support/messages.ts";
 import { inspectHost } from "../../../tools/simulator/observe/inspectState.ts";
 

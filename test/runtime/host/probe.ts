@@ -4,8 +4,8 @@ import type { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import { createHost, type HostOptions } from "../../support/observedHost.ts";
 import type { OwnershipError } from "../../../runtime/host/ownershipError.ts";
 import type { RoleRoutes } from "../../../runtime/wire/routing/routingTable.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { messageTo } from "../../support/messages.ts";
 

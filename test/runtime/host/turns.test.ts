@@ -1,5 +1,5 @@
 import type { ComponentHostOptions } from "../../../runtime/host/hostOptions.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Message } from "../../../runtime/wire/message.ts";
 import { Stage } from "../parts/async/stage.ts";

@@ -1,10 +1,10 @@
 import { Durable, On, Role } from "../../../decorators/index.ts";
 import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
 import { messageTo } from "../../support/messages.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import { isImmutable } from "../../../runtime/state/membraneViews.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import type { Storage } from "../../../runtime/host/interfaces/durablePart.ts";
 import type { ActivationFailure } from "../../../runtime/host/interfaces/step.ts";
 import { inspectHost } from "../../../tools/simulator/observe/inspectState.ts";

@@ -1,10 +1,10 @@
 import { withMutedSinks } from "../../../decorators/sink.ts";
 import { Registry } from "prom-client";
 import { Durable, Role } from "../../../decorators/index.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
-import { findArgumentProblem } from "../../../runtime/wire/schema/inputRules.ts";
+import { findArgumentProblem } from "../../../runtime/system/checkArguments.ts";
 import { isOfPackageAt } from "../../../runtime/system/isCopyable.ts";
 
 const ROLE = { external: false, isSharedAt: () => false };

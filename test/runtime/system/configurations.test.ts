@@ -1,8 +1,8 @@
 import { On, peers, Role, type Ref } from "../../../decorators/index.ts";
 import { checkClusterFile } from "../../../runtime/tcp/cluster/clusterFile.ts";
 import { declaredMembership, deployMembership } from "../../../runtime/system/membership.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { planCluster } from "../../../tools/cluster/deploy/planCluster.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 

@@ -1,7 +1,8 @@
 import { On, Role } from "../../../decorators/index.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { printInstance, printLogical } from "../../../runtime/wire/address.ts";
-import { instances, system, type ClientDriver, type SystemDefinition } from "../../../runtime/system/system.ts";
+import type { ClientDriver, SystemDefinition } from "../../../runtime/system/system.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { Auditor, Bank, banking, Customer, Depositor, rewrittenBanking } from "../host/banking.ts";
 
 describe("a deployment", () => {

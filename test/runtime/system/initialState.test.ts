@@ -5,7 +5,7 @@ import { startingValuesOf } from "../../../runtime/tcp/cluster/startingValues.ts
 import { findDifference, type StartingValue } from "../../../runtime/state/constants/digests.ts";
 import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
 import { nodeShapeOf } from "../../../runtime/tcp/process/nodeProcess.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import type { DeployedNode } from "../../../runtime/wire/address.ts";
 import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";

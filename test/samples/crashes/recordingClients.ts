@@ -1,12 +1,8 @@
 /** Wraps the clients of any system so that they report their messages. */
 import { NodeReference } from "../../../runtime/system/references.ts";
 import { roleOf, triggersOf } from "../../../runtime/wire/routing/roleHandlers.ts";
-import {
-  externalClientsOf,
-  type ClientDriver,
-  type ExternalEvent,
-  type SystemDefinition,
-} from "../../../runtime/system/system.ts";
+import type { ClientDriver, ExternalEvent, SystemDefinition } from "../../../runtime/system/system.ts";
+import { externalClientsOf } from "../../../runtime/system/systemNodes.ts";
 
 type Driver = new () => ClientDriver;
 type Tell = (event: ExternalEvent) => void;

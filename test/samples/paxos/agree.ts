@@ -1,5 +1,5 @@
 /** Simulates Multi-Paxos and checks the invariants over its clients and nodes. */
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { randomScheduler, simulate } from "../../../tools/simulator/index.ts";
 import { historyInvariants } from "../../../runtime/system/invariants.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";

@@ -1,5 +1,5 @@
 /** Checks that Riven derives the paper's hand-made rewrite of Multi-Paxos. */
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { compiled } from "../describeSample.ts";
 import { loadSample } from "../sampleNames.ts";
 

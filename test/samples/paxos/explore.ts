@@ -8,7 +8,7 @@
  */
 import { parseArgs } from "node:util";
 import { verifySystem } from "../../../tools/verify/index.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { loadSample } from "../sampleNames.ts";
 import { attack } from "./adversary.ts";

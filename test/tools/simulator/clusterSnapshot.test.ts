@@ -1,6 +1,6 @@
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import { ClusterSnapshot } from "../../../tools/simulator/index.ts";
-import { externalClientsOf } from "../../../runtime/system/system.ts";
+import { externalClientsOf } from "../../../runtime/system/systemNodes.ts";
 import { Audit, Rota, rota, shiftsByShift } from "../../fixtures/verify/rota.ts";
 import { Role } from "../../../decorators/index.ts";
 

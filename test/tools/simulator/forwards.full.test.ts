@@ -1,4 +1,4 @@
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import {
   randomScheduler,
   simulate,

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { On, peer, Role, type Ref } from "riven";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
 import {
   HostCallError,
   randomScheduler,
@@ -11,7 +11,7 @@ import {
   type Concern,
   type SimulatedRun,
 } from "../../../tools/simulator/index.ts";
-import { instances, system } from "../../../runtime/system/system.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { batcher } from "../../fixtures/verify/batcher.ts";
 import { heartbeat } from "../../fixtures/verify/heartbeat.ts";
 import { replica } from "../../fixtures/verify/replica.ts";

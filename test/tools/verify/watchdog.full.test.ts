@@ -1,7 +1,8 @@
 import { On, peer, Role, type Ref } from "riven";
 import { hasGaps, renderReach } from "../../../tools/cli/verify/renderReach.ts";
 import { verifySystem, type Verification, type VerifyOptions } from "../../../tools/verify/index.ts";
-import { instances, system, type NodeClass } from "../../../runtime/system/system.ts";
+import type { NodeClass } from "../../../runtime/system/system.ts";
+import { instances, system } from "../../../runtime/system/declareSystem.ts";
 
 @Role({ external: true })
 abstract class Caller {

@@ -1,6 +1,6 @@
 /** The command line of a bundle. The commands that `riven` also has take the same arguments. */
 import { inspect, parseArgs, types } from "node:util";
-import { CLUSTER_FILE, jsonLog, type Program } from "../../../runtime/index.ts";
+import { CLUSTER_FILE, jsonLog, type Parts, type Program } from "../../../runtime/index.ts";
 import { flushOutput, ignoreClosedPipes } from "../../standardStreams.ts";
 import type { Migration } from "../data/convertFields.ts";
 import { backup, migrateCluster, restore } from "../data/dataCommands.ts";
@@ -58,7 +58,11 @@ const OPTIONS = {
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
-type BuiltProgram = Program & { readonly build: string; readonly migration?: Migration | undefined };
+interface BuiltProgram extends Program {
+  readonly parts: Parts;
+  readonly build: string;
+  readonly migration?: Migration | undefined;
+}
 
 /** Runs one command, and returns the exit code after its output has been written. */
 export async function runBundle(program: BuiltProgram, args: readonly string[], url: string): Promise<number> {

@@ -7,6 +7,7 @@ import {
   type Connection,
   jsonLog,
   openAccess,
+  type Parts,
   PREPARED_FILE,
   requireProcess,
   siblingDigest,
@@ -22,6 +23,7 @@ import type { Result } from "../result.ts";
 const RETRY_MILLISECONDS = 10_000;
 
 export interface ServeOptions extends StartNodeOptions {
+  readonly parts: Parts;
   readonly log?: ReturnType<typeof jsonLog>;
   /** Stands by after a failure and then starts again, so that a data command can reach a directory that is refused. */
   readonly retry?: boolean | undefined;
@@ -93,7 +95,7 @@ async function run(context: Context, previous: ClusterFile | undefined): Promise
   let node;
   try {
     requireBuild(context);
-    node = await startNode(context, onHold);
+    node = await startNode(context, context.parts, onHold);
     const next = await Promise.race([context.ended, held, node.stopped.then(() => context.ended)]);
     await node.stop();
     await node.stopped;

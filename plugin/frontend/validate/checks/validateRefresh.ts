@@ -7,7 +7,7 @@
  * This is accepted if other handlers clear the timer and start a new one, and refused if they call `timer.refresh()`.
  */
 import { Node } from "ts-morph";
-import { isTimerSchema } from "../../../../decorators/schema.ts";
+import { isTimerSchema } from "../../../../decorators/schemaTests.ts";
 import type { OpenProject } from "../../project/project.ts";
 import { durableObjects } from "../../read/durableObjects.ts";
 import { durableFields } from "../../read/readFields.ts";

@@ -3,7 +3,7 @@ import { Role } from "riven";
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { ancestorsOf } from "../../../../decorators/metadata.ts";
 import { freezeRoles } from "../../../../runtime/state/constants/freezeRoles.ts";
-import { rolesToFreeze } from "../../../../runtime/system/deployment.ts";
+import { rolesToFreeze } from "../../../../runtime/system/layOut.ts";
 import type { RewrittenSystem } from "../../../../runtime/system/system.ts";
 import { checkFixture, removeScratchFolder, type Fixture } from "../../../support/fixtures.ts";
 import { expectVerified, serverFixture } from "../../../support/serverFixture.ts";

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { printInstance } from "../../../../runtime/wire/address.ts";
 import { NodeClock, type ClockReading } from "../../../../runtime/tcp/cluster/nodeClock.ts";
 import { banking, rewrittenBanking } from "../../host/banking.ts";

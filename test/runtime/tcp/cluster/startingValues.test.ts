@@ -3,7 +3,7 @@ import { instances, system } from "riven/runtime";
 import { startingValuesOf } from "../../../../runtime/tcp/cluster/startingValues.ts";
 import { findDifference, type StartingValue } from "../../../../runtime/state/constants/digests.ts";
 import type { ModuleConstant } from "../../../../runtime/state/constants/moduleConstant.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import type { DeployedNode } from "../../../../runtime/wire/address.ts";
 import { ModulesInMemory } from "../../../fuzz/inMemory.ts";
 

@@ -17,7 +17,7 @@ import type { RoleClass } from "../../../../decorators/binding.ts";
 import { nodeOfProcess, readClusterFile, requireProcess } from "../../../../runtime/tcp/cluster/clusterFile.ts";
 import { initCluster, queryCluster, type ProcessStatus } from "../../../../runtime/tcp/process/operator.ts";
 // The public `startNode` requires a schema, which hand-written systems lack.
-import { startNode } from "../../../../runtime/tcp/process/startNode.ts";
+import { startNode } from "../../../../runtime/entry/server.ts";
 import type { Authority } from "../../../../tools/cluster/deploy/certificates.ts";
 import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
 import { planCluster, type PlanOptions } from "../../../../tools/cluster/deploy/planCluster.ts";

@@ -2,7 +2,7 @@ import { After, Every, On, OnStart, Role, timers } from "riven";
 import { instances, system } from "riven/runtime";
 import { nextTurn } from "../../../../runtime/wire/asyncContext.ts";
 import { NodeRuntime } from "../../../../runtime/host/nodeRuntime.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { printInstance, type DeployedInstance } from "../../../../runtime/wire/address.ts";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";

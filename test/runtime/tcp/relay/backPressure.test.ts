@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { ALL_PARTS } from "../../../../runtime/embedded/allParts.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { NodeRuntime } from "../../../../runtime/host/nodeRuntime.ts";
 import { Relay } from "../../../../runtime/tcp/relay/relay.ts";
 import { BackPressure } from "../../../../runtime/tcp/relay/backPressure.ts";

@@ -1,8 +1,8 @@
 import { On, Role, type Ref } from "../../../../decorators/index.ts";
 import { isAbandoned } from "../../../../runtime/system/lifetime.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { MessageList, type Arrival } from "../../../../runtime/wire/arrival.ts";
-import { instances, system } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Message } from "../../../../runtime/wire/message.ts";
 import type { Reset } from "../../../../runtime/wire/transport.ts";

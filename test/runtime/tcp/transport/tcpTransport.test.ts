@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { contractOf, WIRE_VERSION, type Contract } from "../../../../runtime/tcp/cluster/contract.ts";
 import fc from "fast-check";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { printInstance } from "../../../../runtime/wire/address.ts";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";

@@ -1,4 +1,4 @@
-import { defaultRouting } from "../../../../runtime/system/defaultRouting.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import type { RoleRoutes, RoutingTable } from "../../../../runtime/wire/routing/routingTable.ts";
 import { tableVersion } from "../../../../runtime/wire/routing/tableVersion.ts";
 import { withPartitions } from "../../../../runtime/wire/routing/withPartitions.ts";
@@ -36,7 +36,7 @@ describe("the version of a routing table", () => {
     ],
     ["the component of a timer", changed(() => ({ timers: { open: { component: "clerk" } } }))],
     ["a name", { roles: { House: table.roles["Bank"] ?? { components: {}, handlers: {}, timers: {} } } }],
-    ["roles", defaultRouting(banking)],
+    ["roles", deploy(banking).table],
   ])("changes with %s", (_, other) => {
     expect(tableVersion(other)).not.toBe(tableVersion(table));
   });
@@ -44,7 +44,7 @@ describe("the version of a routing table", () => {
 
 describe("the table of an unrewritten system", () => {
   it("has one unpartitioned component per role, and separates messages from timers", () => {
-    expect(defaultRouting(banking).roles).toMatchObject({
+    expect(deploy(banking).table.roles).toMatchObject({
       Bank: {
         components: { main: { partitions: 1, partitioned: false } },
         handlers: { deposit: { component: "main" }, notify: { component: "main" } },
@@ -55,7 +55,7 @@ describe("the table of an unrewritten system", () => {
   });
 
   it("does not treat a driver's operations as messages", () => {
-    expect(Object.keys(defaultRouting(banking).roles["Customer"]?.handlers ?? {})).toEqual(["confirmed"]);
+    expect(Object.keys(deploy(banking).table.roles["Customer"]?.handlers ?? {})).toEqual(["confirmed"]);
   });
 });
 

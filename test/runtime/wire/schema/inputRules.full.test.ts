@@ -6,7 +6,7 @@ import { writeEmitted } from "../../../../plugin/emit/output/writeEmitted.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { planRuns } from "../../../../tools/verify/campaign/plannedRun.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";

@@ -1,12 +1,14 @@
 /** A partitioned store of counts whose durable field, type and key function vary between versions. */
 import { Durable, On, Role } from "../../../../decorators/index.ts";
 import type { Schema } from "../../../../decorators/schema.ts";
-import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
 import type { KeyValue } from "../../../../runtime/wire/routing/routingTable.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
-import { instances, system, type RewrittenSystem, type SystemDefinition } from "../../../../runtime/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 
 @Role({ external: true })
 abstract class Client {

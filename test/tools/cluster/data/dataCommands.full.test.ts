@@ -12,6 +12,7 @@ import {
   queryCluster,
   readProcessRecord,
   requireProcess,
+  ALL_PARTS,
 } from "../../../../runtime/index.ts";
 import { Connection } from "../../../../runtime/tcp/transport/connection.ts";
 import { openAccess } from "../../../../runtime/tcp/transport/clusterAccess.ts";
@@ -51,7 +52,7 @@ function serveAll(build = "first"): void {
   for (const one of cluster.file.processes.filter(({ name }) => !servers.has(name))) {
     let interrupt: () => void;
     const own = { process: one.name, data: cluster.dataOf(one.name), tls: at("certs", nodeOfProcess(one)) };
-    const options = { ...program, ...own, cluster: cluster.path, build, retry: true, log: () => undefined };
+    const options = { ...program, ...own, parts: ALL_PARTS, cluster: cluster.path, build, retry: true, log: () => undefined };
     const ended = serve(options, new Promise((resolve) => (interrupt = resolve))).catch(() => servers.delete(one.name));
     servers.set(one.name, () => (interrupt(), ended));
   }

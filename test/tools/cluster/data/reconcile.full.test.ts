@@ -1,7 +1,7 @@
 /** Recovers nodes whose logs must agree, after some of them were lost or replaced by old copies. */
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { backup, migrateCluster } from "../../../../tools/cluster/data/dataCommands.ts";
 import { status } from "../../../../tools/cluster/process/processCommands.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";

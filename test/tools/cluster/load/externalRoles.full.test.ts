@@ -1,6 +1,6 @@
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { RunReplayer } from "../../../../tools/verify/counterexample/recordedRun.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { instances, system } from "riven/runtime";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { printLogical } from "../../../../runtime/wire/address.ts";

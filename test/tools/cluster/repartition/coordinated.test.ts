@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Durable, OnRecover, OnStart, Role } from "../../../../decorators/index.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { reconcile } from "../../../../tools/cluster/repartition/reconcile.ts";
 import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
@@ -11,7 +11,7 @@ import { partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";
 import type { RoleRoutes } from "../../../../runtime/wire/routing/routingTable.ts";
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { instanceDirectory } from "../../../../runtime/parts/durable/storage/instanceDirectory.ts";
-import { instances, system } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 import {
   Editor,
   Register,

@@ -3,7 +3,8 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { On, peer, Role } from "../../../../decorators/index.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
-import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import {
   encodePartitionState,
   readPartitionState,
@@ -14,7 +15,8 @@ import { instanceDirectory } from "../../../../runtime/parts/durable/storage/ins
 import { layoutOf, readLayout, writeLayout } from "../../../../runtime/parts/durable/storage/layout.ts";
 import { markOf } from "../../../../runtime/parts/durable/storage/logMark.ts";
 import { writeWholeLog } from "../../../../runtime/parts/durable/storage/wholeLog.ts";
-import { instances, system, type RewrittenSystem } from "../../../../runtime/system/system.ts";
+import type { RewrittenSystem } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 
 @Role({ external: true })
 abstract class Reader {

@@ -1,7 +1,8 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { readJournal } from "../../../../runtime/parts/durable/durability/readJournal.ts";
 import { MaintenanceRefusal } from "../../../../tools/cluster/repartition/refusal.ts";
 import { migrateDirectory } from "../../../../tools/cluster/data/migrateDirectory.ts";

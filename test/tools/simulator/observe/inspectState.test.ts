@@ -1,10 +1,10 @@
 import { Counter, GrowSet, On, peers, Role, timers, type Ref } from "../../../../decorators/index.ts";
 import { messageTo } from "../../../support/messages.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import type { ComponentHost } from "../../../../runtime/host/componentHost.ts";
 import { createHost } from "../../../support/observedHost.ts";
 import type { StateObserver } from "../../../../tools/simulator/observe/stateObserver.ts";
-import { instances, system } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 import { inspectHost } from "../../../../tools/simulator/observe/inspectState.ts";
 
 @Role({ external: true })

@@ -1,5 +1,5 @@
 /** Computes the trace hashes of several samples under every scheduler. */
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { laggingScheduler, randomScheduler, simulate } from "../../../../tools/simulator/index.ts";
 import { loadSample } from "../../../samples/sampleNames.ts";
 

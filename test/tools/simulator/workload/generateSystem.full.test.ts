@@ -1,5 +1,5 @@
 import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/system/deploy.ts";
 import { findMismatch } from "../../../../runtime/wire/schema/findMismatch.ts";
 import { randomScheduler, simulate } from "../../../../tools/simulator/index.ts";
 import type { ExternalEvent, RewrittenSystem } from "../../../../runtime/system/system.ts";

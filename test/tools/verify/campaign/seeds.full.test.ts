@@ -1,6 +1,6 @@
 import { On, peer, Role, type Ref } from "riven";
 import { verifySystem } from "../../../../tools/verify/index.ts";
-import { instances, system } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 import * as voting from "../../../fixtures/verify/voting.ts";
 
 const { voting: asWritten, rewrittenVoting } = voting;

@@ -1,6 +1,6 @@
 import { Determines, On, peer, Role, self, type Ref } from "../../../../decorators/index.ts";
 import { verifySystem, type Verification } from "../../../../tools/verify/index.ts";
-import { instances, system } from "../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 
 @Role({ external: true })
 abstract class Writer {

@@ -1,7 +1,8 @@
 import { createSecretKey } from "node:crypto";
 import { createFront, createPrecomputed } from "../../../../../runtime/parts/coordination/ahead/computeAhead.ts";
 import { describeResult, describeValues } from "../../../../../runtime/ahead/describeValues.ts";
-import { deploy, type DeployedHandler, type DeployedRole } from "../../../../../runtime/system/deployment.ts";
+import type { DeployedHandler, DeployedRole } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { Router } from "../../../../../runtime/system/router.ts";
 import type { DeployedInstance } from "../../../../../runtime/wire/address.ts";
 import { encodePayload } from "../../../../../runtime/wire/codec/payloadEncoder.ts";

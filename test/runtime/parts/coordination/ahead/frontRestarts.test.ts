@@ -1,4 +1,4 @@
-import { deploy } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
 import { nodeShapeOf } from "../../../../../runtime/tcp/process/nodeProcess.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../../../support/fixtures.ts";

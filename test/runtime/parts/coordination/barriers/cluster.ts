@@ -1,7 +1,8 @@
 /** Hosts every instance of the register. The test plays the client, and controls the network and the disks. */
 import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
-import { deploy, type Deployment } from "../../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";
 import type { DeployedInstance } from "../../../../../runtime/wire/address.ts";

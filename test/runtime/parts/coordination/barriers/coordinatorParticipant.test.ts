@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { encodePayload } from "../../../../../runtime/wire/codec/payloadEncoder.ts";
 import { runInMemory } from "../../../../../tools/cluster/load/runInMemory.ts";
 import { readPartitionState } from "../../../../../tools/cluster/repartition/partitionState.ts";

@@ -2,8 +2,8 @@ import { After, Durable, On, Role, timers } from "../../../../../decorators/inde
 import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
 import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
 import { partitionOf } from "../../../../../runtime/wire/routing/partitionOf.ts";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
-import { instances, system } from "../../../../../runtime/system/system.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
+import { instances, system } from "../../../../../runtime/system/declareSystem.ts";
 import { coordinationHandler } from "../../../../../runtime/wire/reservedHandlers.ts";
 import { SimulatedStorage } from "../../../../../tools/simulator/host/simulatedStorage.ts";
 import { Cluster } from "./cluster.ts";

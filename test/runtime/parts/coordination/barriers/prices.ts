@@ -1,6 +1,7 @@
 /** A cache with keyed, replicated, merged, borrowing and escalating handlers, and a role that sends to it. */
 import type { RoleClass } from "../../../../../decorators/binding.ts";
-import { instances, system, type RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import type { RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../../runtime/system/declareSystem.ts";
 import { loadProtocol } from "../../../../support/startedProtocol.ts";
 
 const PROTOCOL = `

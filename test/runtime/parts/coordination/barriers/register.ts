@@ -1,7 +1,8 @@
 /** A partitioned node with one replicated field, and the routing table that the compiler would generate for it. */
 import { Durable, Every, On, peer, Role, self, type Ref } from "../../../../../decorators/index.ts";
 import type { MergedColumn } from "../../../../../runtime/wire/routing/routingTable.ts";
-import { instances, system, type RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import type { RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../../runtime/system/declareSystem.ts";
 
 export interface Entry {
   readonly key: string;

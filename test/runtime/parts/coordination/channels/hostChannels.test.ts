@@ -1,7 +1,7 @@
 import { PATIENCE_SECONDS } from "../../../../../runtime/parts/coordination/barriers/partitionGate.ts";
 import { BACKLOG_LIMIT } from "../../../../../runtime/parts/coordination/channels/hostChannels.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import type { HandlerRoute } from "../../../../../runtime/wire/routing/routingTable.ts";
 import { createHub } from "./hosts.ts";
 import { hub, rewrittenHub } from "./hub.ts";

@@ -1,7 +1,8 @@
 /** Hosts for the hub's two components, on a network that the test controls. */
 import type { Channels } from "../../../../../runtime/host/interfaces/coordinationPart.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
-import { deploy, type Deployment } from "../../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import type { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
 import { createHost, type HostOptions } from "../../../../support/observedHost.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";

@@ -1,7 +1,8 @@
 /** A node with two components, in the form of generated code, for each kind of channel. */
 import { component, On, peer, peers, Role, self, type Ref } from "../../../../../decorators/index.ts";
 import type { HandlerRoute, InternalChannel } from "../../../../../runtime/wire/routing/routingTable.ts";
-import { instances, system, type RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import type { RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../../runtime/system/declareSystem.ts";
 import { MAX_FORWARD_BYTES } from "../../../../../runtime/wire/message.ts";
 
 export interface Put {

@@ -1,5 +1,6 @@
 import { contractOf } from "../../../../../runtime/tcp/cluster/contract.ts";
-import { deploy, type Deployment } from "../../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../../runtime/wire/codec/payloadEncoder.ts";
 import { HAS_STREAM } from "../../../../../runtime/batches/batchFormat.ts";

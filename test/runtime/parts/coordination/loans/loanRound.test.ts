@@ -5,7 +5,7 @@ import { SIZE_LIMITS } from "../../../../../runtime/parts/durable/durability/dur
 import { instances, system, type RoutingTable } from "../../../../../runtime/index.ts";
 import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
 import { partitionOf } from "../../../../../runtime/wire/routing/partitionOf.ts";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import type { DeployedInstance } from "../../../../../runtime/wire/address.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";

@@ -11,7 +11,8 @@ import {
 import { tmpdir } from "node:os";
 import { join, sep } from "node:path";
 import { SIZE_LIMITS } from "../../../../../runtime/parts/durable/durability/durableState.ts";
-import { deploy, type Deployment } from "../../../../../runtime/system/deployment.ts";
+import type { Deployment } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { takeDataDirectory } from "../../../../../runtime/parts/durable/durability/dataDirectory.ts";
 import { diskFiles } from "../../../../../runtime/parts/durable/storage/fileOperations.ts";
 import { readLayout, writeLayout } from "../../../../../runtime/parts/durable/storage/layout.ts";

@@ -6,7 +6,7 @@ import { basename, join } from "node:path";
 import type { RoleClass } from "../../../../../decorators/binding.ts";
 import type { ProtocolSchema, RoleSchema } from "../../../../../decorators/schema.ts";
 import type { Remote } from "../../../../../runtime/client/client.ts";
-import { instances, system } from "../../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../../runtime/system/declareSystem.ts";
 import type { EmbeddedSystem } from "../../../../../runtime/embedded/embed.ts";
 import { start } from "../../../../../runtime/embedded/start.ts";
 import { ModulesInMemory } from "../../../../fuzz/inMemory.ts";

@@ -2,8 +2,9 @@ import { Durable, On, Role } from "riven";
 import { replayFields } from "../../../../../runtime/parts/durable/durability/durableReplay.ts";
 import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
 import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
-import { passiveDriver, type NodeClass } from "../../../../../runtime/system/system.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
+import type { NodeClass } from "../../../../../runtime/system/system.ts";
+import { passiveDriver } from "../../../../../runtime/system/passiveDrivers.ts";
 import { messageTo } from "../../../../support/messages.ts";
 import type { ComponentHostOptions } from "../../../../../runtime/host/hostOptions.ts";
 

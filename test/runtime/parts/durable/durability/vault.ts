@@ -13,7 +13,8 @@ import {
   timers,
   type Ref,
 } from "../../../../../decorators/index.ts";
-import { instances, system, type RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import type { RewrittenSystem } from "../../../../../runtime/system/system.ts";
+import { instances, system } from "../../../../../runtime/system/declareSystem.ts";
 
 @Role({ external: true })
 export abstract class Saver {

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { typescriptLoaderUrl } from "../../../../support/loader/typescriptLoader.ts";
 import { saving } from "../durability/vault.ts";
 import { start } from "./dataFiles.ts";

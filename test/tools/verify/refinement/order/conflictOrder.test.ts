@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { ActivationGraph } from "../../../../../tools/verify/refinement/order/activationGraph.ts";
 import { addConflictOrder } from "../../../../../tools/verify/refinement/order/conflictOrder.ts";
-import { deploy } from "../../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../../runtime/system/deploy.ts";
 import type {
   Access,
   AccessKind,

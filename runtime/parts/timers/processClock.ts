@@ -2,8 +2,8 @@
  * Fires the timers of one host in real time. A coordinator that runs `this.timers.abort.set(1000, m.id)` for each
  * transaction, and clears it at the commit, has thousands pending. They cost one Node timeout in all.
  */
-import { LONGEST_TIMEOUT } from "../system/lifetime.ts";
-import type { TimerClock } from "./interfaces/asyncPart.ts";
+import { LONGEST_TIMEOUT } from "../../system/lifetime.ts";
+import type { TimerClock } from "../../host/interfaces/asyncPart.ts";
 
 type Key = string | undefined;
 
@@ -44,18 +44,6 @@ interface Pending {
 /** Node's timeouts have millisecond resolution, so an alarm may fire this much early. */
 const TOLERANCE_MILLISECONDS = 1;
 
-/** Calls `fire` at an interval of any length. */
-export function setLongInterval(fire: () => void, milliseconds: number): NodeJS.Timeout {
-  const steps = Math.ceil(milliseconds / LONGEST_TIMEOUT);
-  let step = 0;
-  return setInterval(
-    () => {
-      if (++step % steps === 0) fire();
-    },
-    Math.min(milliseconds / steps, LONGEST_TIMEOUT),
-  );
-}
-
 /**
  * One-shot timers in real time. Protocols typically set one per operation, with the same delay, and clear nearly all of
  * them. Timers with the same delay therefore share one Node timeout, and each costs only a map entry.
@@ -70,10 +58,6 @@ export class ProcessClock implements TimerClock {
   #reading: Reading | undefined;
   #isInTurn = false;
 
-  /**
-   * @param expire Fires a timer, or returns false to defer it until {@link catchUp}.
-   * @param isManual No timer expires, except through {@link expireNow}.
-   */
   constructor(expire: (handler: string, key: string | undefined) => boolean, isManual = false) {
     this.#expire = expire;
     this.#isManual = isManual;

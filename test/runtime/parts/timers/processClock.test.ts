@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { ProcessClock, setLongInterval } from "../../../runtime/host/processClock.ts";
+import { ProcessClock } from "../../../../runtime/parts/timers/processClock.ts";
+import { setLongInterval } from "../../../../runtime/host/longInterval.ts";
 
 describe("timers of an instance stopped at a barrier", () => {
   beforeEach(() => {

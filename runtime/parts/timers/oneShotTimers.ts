@@ -2,10 +2,10 @@
  * The one-shot timers of a component, as in `this.timers.retry.set(100)` for the handler `@After("retry")`. Changes are
  * collected until the activation ends, so that one which is undone sets no timer.
  */
-import { BOUND } from "../../decorators/binding.ts";
-import type { TimerChange } from "./interfaces/asyncPart.ts";
-import type { HostScope } from "./scope/hostScope.ts";
-import type { Cause } from "../wire/cause.ts";
+import { BOUND } from "../../../decorators/binding.ts";
+import type { TimerChange } from "../../host/interfaces/asyncPart.ts";
+import type { HostScope } from "../../host/scope/hostScope.ts";
+import type { Cause } from "../../wire/cause.ts";
 
 type OnChange = (timer: string, key: string | undefined) => void;
 
@@ -20,7 +20,6 @@ export class OneShotTimers {
   readonly #causes = new Map<string, Map<string | undefined, Cause>>();
   #running = false;
 
-  /** @param onChange Called immediately when the running activation sets or clears a timer. */
   constructor(scope: HostScope, onChange: OnChange) {
     this.#scope = scope;
     this.#onChange = onChange;

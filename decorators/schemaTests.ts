@@ -1,0 +1,42 @@
+/** The questions about a schema that the compiler and the runtime must answer alike. */
+import type { Schema, ObjectSchema, Definitions } from "./schema.ts";
+
+/**
+ * Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process
+ * that set it.
+ */
+export function isTimerSchema(schema: Schema): boolean {
+  return schema.kind === "opaque" && /^(?:NodeJS\.)?(?:Timeout|Immediate)$/.test(schema.type);
+}
+
+/**
+ * Tests for a type whose properties are all opaque, such as a logger with a property for each level. As a constructor
+ * argument, it may be any object, and the compiler assumes nothing about it.
+ */
+export function isOpaqueRecord({ class: name, properties, index }: ObjectSchema): boolean {
+  const isOpaque = (schema: Schema): boolean =>
+    schema.kind === "union" ? schema.members.some(isOpaque) : schema.kind === "opaque" && !isTimerSchema(schema);
+  return (
+    name === undefined &&
+    index === undefined &&
+    properties.length > 0 &&
+    properties.every(({ schema }) => isOpaque(schema))
+  );
+}
+
+/** Lists the members of a type that are no unions. */
+export function alternativesOf(schema: Schema, definitions: Definitions): readonly Schema[] {
+  if (schema.kind === "reference") return alternativesOf(definitions[schema.name] ?? { kind: "unknown" }, definitions);
+  return schema.kind === "union" ? schema.members.flatMap((member) => alternativesOf(member, definitions)) : [schema];
+}
+
+/** Tests whether a type describes only plain data and lattices, and instances of classes if they are permitted. */
+export function isPlainSchema(schema: Schema, definitions: Definitions, permitsClasses: boolean): boolean {
+  const texts = new Set([JSON.stringify(schema)]);
+  for (const text of texts) {
+    if (text.includes('"kind":"opaque"') || (!permitsClasses && text.includes('"class":'))) return false;
+    for (const [name, definition] of Object.entries(definitions))
+      if (text.includes(JSON.stringify({ kind: "reference", name }))) texts.add(JSON.stringify(definition));
+  }
+  return true;
+}

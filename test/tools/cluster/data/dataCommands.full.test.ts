@@ -52,7 +52,15 @@ function serveAll(build = "first"): void {
   for (const one of cluster.file.processes.filter(({ name }) => !servers.has(name))) {
     let interrupt: () => void;
     const own = { process: one.name, data: cluster.dataOf(one.name), tls: at("certs", nodeOfProcess(one)) };
-    const options = { ...program, ...own, parts: ALL_PARTS, cluster: cluster.path, build, retry: true, log: () => undefined };
+    const options = {
+      ...program,
+      ...own,
+      parts: ALL_PARTS,
+      cluster: cluster.path,
+      build,
+      retry: true,
+      log: () => undefined,
+    };
     const ended = serve(options, new Promise((resolve) => (interrupt = resolve))).catch(() => servers.delete(one.name));
     servers.set(one.name, () => (interrupt(), ended));
   }

@@ -61,6 +61,7 @@ const layers = {
     "read",
     "validate",
     "inPlace",
+    "settings",
     "propose",
     "schema",
   ],

@@ -13,6 +13,7 @@ import { watchAnalysis } from "./frontend/offerIsolation.ts";
 import { readPlans } from "./frontend/read/readPlans.ts";
 import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
+import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
@@ -51,13 +52,16 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   return options.emit === false ? result : withOutput(open, result, options);
 }
 
-/** Runs the passes `emitComponents` and `checkEmitted`, unless the result has an error. */
+/** Checks the application, and runs the passes `emitComponents` and `checkEmitted`, unless the result has an error. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   if (!isForced(options)) {
     if (result.diagnostics.some(isError)) return result;
     // Riven's own diagnostics about a plan say more than TypeScript's, so those come last.
     const inPlan = open.plan === undefined ? [] : firstTypeErrors(open, [open.plan.compilerNode]);
     if (inPlan.length > 0) return { ...result, diagnostics: [...result.diagnostics, ...inPlan] };
+    // This reads the whole application, which is too slow for each keystroke.
+    const settings = checkPackageSettings(open);
+    if (settings.length > 0) return { ...result, diagnostics: [...result.diagnostics, ...settings] };
   }
   const complete = generateOutput(open, result, options);
   return needsPrecision(complete, options) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;

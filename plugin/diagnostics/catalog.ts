@@ -839,6 +839,12 @@ const entries = {
     label: "this key has no effect",
     help: "add `into`, or remove `by`; `into: 1` lets a deployment choose the number later.",
   },
+  RVN460: {
+    name: "package-setting",
+    severity: "error",
+    label: "no worker thread runs this",
+    help: "move this to the top level of the class's module, or of a module that it imports. If a call changes no setting, write `void` before it, or make it in a `pure` function.",
+  },
 } satisfies Record<string, Omit<DiagnosticEntry, "group"> & { readonly group?: CodeGroup }>;
 
 /** The stable code of a diagnostic, such as `RVN201`. */

@@ -1,11 +1,15 @@
 import { ts, type SourceFile } from "ts-morph";
 import type { OpenProject } from "../../frontend/project/project.ts";
+import { packagesImported } from "../../frontend/settings/checkPackageSettings.ts";
 
 /**
  * Returns the files that can affect a protocol's analysis: its own files and their transitive imports. Returns
- * undefined, meaning all files, if one of them declares global types (a script, or `declare global`).
+ * undefined, meaning all files, if one of them declares global types (a script, or `declare global`), or imports a
+ * package, which any module of the application may configure.
  */
-export function filesReached({ folder, sources, plan, cache }: OpenProject): ReadonlySet<string> | undefined {
+export function filesReached(open: OpenProject): ReadonlySet<string> | undefined {
+  const { folder, sources, plan, cache } = open;
+  if (packagesImported(open).length > 0) return undefined;
   const find = (): ReadonlySet<string> | undefined => reach(sources, new Set());
   const reached = cache === undefined ? find() : cache.filesReached.get(folder, find);
   // A plan's imports have usually been reached already.

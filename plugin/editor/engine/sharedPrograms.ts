@@ -54,7 +54,7 @@ export class SharedPrograms {
     const cache = this.#readings.get(folder) ?? new CachedReadings();
     this.#readings.set(folder, cache);
     const opened = workspace.open({ root, folder, files, plan }, located.ambient);
-    return refuseWithoutRole({ ...opened, cache }, folder);
+    return refuseWithoutRole({ ...opened, cache, unsaved: this.#unsaved }, folder);
   }
 
   /** Opens the application that has this configuration. If none of its modules imports `Ahead`, it has no diagnostics. */

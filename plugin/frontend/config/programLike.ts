@@ -8,12 +8,20 @@ export function programLike(
   options: ts.CompilerOptions,
   texts: ReadonlyMap<string, string> = new Map(),
 ): ts.Program {
+  return ts.createProgram({ rootNames, options, host: hostLike(program, options, texts) });
+}
+
+export function hostLike(
+  program: ts.Program,
+  options: ts.CompilerOptions,
+  texts: ReadonlyMap<string, string>,
+): ts.CompilerHost {
   const disk = ts.createCompilerHost(options);
   const library = program.getSourceFiles().find((file) => program.isSourceFileDefaultLibrary(file));
   const libraryFolder = library === undefined ? undefined : posix.dirname(library.fileName);
   // Generated files may exist only in the program, in a folder that is not on the disk yet.
   const paths = [...texts.keys(), ...program.getRootFileNames()];
-  const host: ts.CompilerHost = {
+  return {
     ...disk,
     getSourceFile: (name, how) => {
       const text = texts.get(name);
@@ -33,5 +41,4 @@ export function programLike(
           getDefaultLibFileName: (forOptions) => posix.join(libraryFolder, ts.getDefaultLibFileName(forOptions)),
         }),
   };
-  return ts.createProgram({ rootNames, options, host });
 }

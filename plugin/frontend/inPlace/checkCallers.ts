@@ -32,7 +32,7 @@ interface Reliance {
 
 const TEST_FILE = /(?:^|\/)(?:tests?|__tests__)\/|\.(?:test|spec)\.\w+$/;
 
-export function isTestFile(root: string, { fileName }: ts.SourceFile): boolean {
+export function isTestFile(root: string, { fileName }: Pick<ts.SourceFile, "fileName">): boolean {
   return TEST_FILE.test(relativePath(root, fileName));
 }
 

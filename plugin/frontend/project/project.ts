@@ -15,6 +15,8 @@ export interface OpenProject {
   readonly plan: SourceFile | undefined;
   /** Results of earlier readings, present when the protocol stays open during editing. */
   readonly cache?: CachedReadings;
+  /** The editor's texts by absolute path, also of files that are not in the program. */
+  readonly unsaved?: ReadonlyMap<string, string>;
   /** Finds any file of the program by its absolute path. */
   readonly fileAt: (path: string) => SourceFile | undefined;
   /** Derives the protocol with replaced or added files, keyed by absolute path. All other files are shared. */

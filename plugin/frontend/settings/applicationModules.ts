@@ -1,0 +1,81 @@
+/** Finds and opens the application around a protocol, which the protocol's own program does not contain. */
+import { isBuiltin } from "node:module";
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
+import { findSources } from "../../loader/findSources.ts";
+import { folderWith } from "../../loader/folderWith.ts";
+import { cached } from "../../model/lookUp.ts";
+import { memoise } from "../../model/term.ts";
+import { hostLike } from "../config/programLike.ts";
+import { isTestFile } from "../inPlace/checkCallers.ts";
+import type { OpenProject } from "../project/project.ts";
+import { isProjectImport } from "../syntax/source/isProjectImport.ts";
+
+/** A parser would take ten times as long. A match in a comment only makes the check read one more module. */
+const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)/g;
+
+/** Returns `@noble/curves` for `@noble/curves/ed25519`, and undefined for a path and for a module of Node. */
+export function packageNamedBy(specifier: string): string | undefined {
+  return isBuiltin(specifier) ? undefined : /^(?:@[^/]+\/)?\w[^/]*/.exec(specifier)?.[0];
+}
+
+export function textOf({ unsaved, program }: OpenProject, path: string): string {
+  return unsaved?.get(path) ?? program.getSourceFile(path)?.text ?? ts.sys.readFile(path) ?? "";
+}
+
+/** Lists the modules of the package that import one of the given ones, also through others. Tests do not count. */
+export function importersOf(open: OpenProject, modules: readonly string[]): readonly string[] {
+  const roots = new Set([open.root, folderWith("package.json", open.root) ?? open.root]);
+  const paths = [...roots].flatMap((root) =>
+    findSources(root)
+      .map(typeScriptPath)
+      .filter((fileName) => !isTestFile(root, { fileName })),
+  );
+  const resolve = resolverOf(open);
+  // Without an `outDir`, the compiled form of each source lies beside it.
+  const sources = paths.filter((path) => !path.endsWith("js") || !paths.includes(path.replace(/js$/, "ts")));
+  const importers = new Map<string | undefined, string[]>();
+  for (const path of sources)
+    for (const [, specifier = ""] of textOf(open, path).matchAll(IMPORT))
+      cached(importers, resolve(specifier, path)?.resolvedFileName, () => []).push(path);
+  const found = new Set(modules);
+  for (const module of found) for (const path of importers.get(module) ?? []) found.add(path);
+  return [...found];
+}
+
+/**
+ * Opens some modules and those of the project that they import.
+ *
+ * @param readsTypes Selects the packages whose declarations are read. Those of a whole server would take a second.
+ */
+export function openModules(
+  open: OpenProject,
+  roots: readonly string[],
+  readsTypes: (name: string, importer: string) => boolean,
+): ts.Program {
+  const options = { ...open.program.getCompilerOptions(), allowJs: true, types: [] };
+  const edited = [...(open.unsaved ?? [])].filter(([path]) => open.program.getSourceFile(path) === undefined);
+  const resolve = resolverOf(open);
+  const isRead = (specifier: string, importer: string, path: string): boolean => {
+    if (importer.includes("/node_modules/") || isProjectImport(specifier, path)) return true;
+    return readsTypes(packageNamedBy(specifier) ?? "", posix.dirname(importer));
+  };
+  const host: ts.CompilerHost = {
+    ...hostLike(open.program, options, new Map(edited)),
+    jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors,
+    resolveModuleNameLiterals: (literals, importer) =>
+      literals.map(({ text }) => {
+        const found = resolve(text, importer);
+        return { resolvedModule: found && isRead(text, importer, found.resolvedFileName) ? found : undefined };
+      }),
+  };
+  return ts.createProgram(roots, options, host);
+}
+
+const resolverOf = memoise(({ program }: OpenProject) => {
+  const options = { ...program.getCompilerOptions(), allowJs: true };
+  const cache = ts.createModuleResolutionCache(program.getCurrentDirectory(), (path) => path, options);
+  return (specifier: string, importer: string): ts.ResolvedModuleFull | undefined =>
+    isBuiltin(specifier) ? undefined : ts.resolveModuleName(specifier, importer, options, ts.sys, cache).resolvedModule;
+});

@@ -1,0 +1,72 @@
+/**
+ * Refuses the statements by which an application configures a package that its worker threads use (RVN460). Each thread
+ * has its own copy of the package, so after
+ *
+ *     Decimal.set({ precision: 1 }); // in main.ts
+ *
+ * the plain class would round, and the service would not. The same statement is accepted at the top of a module that the
+ * threads load, and so is ordinary use, such as `new Decimal(price).times(2)`.
+ */
+import { posix } from "node:path";
+import type { ts } from "ts-morph";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { evaluationOrder } from "../desugar/modules.ts";
+import { specifierAround } from "../inPlace/foreignNames.ts";
+import type { OpenProject } from "../project/project.ts";
+import { findImport } from "../project/scanModule.ts";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { importersOf, openModules, textOf } from "./applicationModules.ts";
+import { findSettings } from "./findSettings.ts";
+import { dependenciesOf, installedWith } from "./installedWith.ts";
+import { ofImport } from "./origins.ts";
+
+export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
+  const imported = packagesImported(open);
+  if (imported.length === 0) return [];
+  const roles = roleDeclarations(open.sources);
+  const threads = modulesOfThreads(open).map(({ fileName }) => fileName);
+  const application = importersOf(
+    open,
+    roles.map(({ node }) => node.getSourceFile().getFilePath()),
+  );
+  if (!roles.some(({ isService }) => isService) && !application.some((path) => mayStartThreads(open, path))) return [];
+  const installed = new Set(imported.flatMap(([name, importer]) => installedWith(name, importer)));
+  // A plugin such as `moment-timezone` exports the package that it extends.
+  const readsTypes = (name: string, importer: string): boolean =>
+    [name, ...dependenciesOf(name, importer)].some((other) => installed.has(other));
+  return findSettings(openModules(open, application, readsTypes), new Set(threads)).map(({ node, origin }) =>
+    createDiagnostic(
+      "RVN460",
+      `only the application configures \`${origin.package}\`, which its threads use`,
+      spanOf(node, open.root),
+      {
+        scenario: ["each thread has its own copy of the package, and would compute without this setting."],
+      },
+    ),
+  );
+}
+
+/** Lists the packages that the roles' modules import, each with the importer's folder. Without any, the application is not read. */
+export function packagesImported(open: OpenProject): readonly (readonly [name: string, importer: string])[] {
+  return modulesOfThreads(open).flatMap(({ statements, fileName }) =>
+    statements.flatMap((statement) => {
+      const name = ofImport(open.program, specifierAround(statement))?.package;
+      return name === undefined || name === RIVEN ? [] : [[name, posix.dirname(fileName)] as const];
+    }),
+  );
+}
+
+function modulesOfThreads({ program, sources }: OpenProject): readonly ts.SourceFile[] {
+  return evaluationOrder(
+    program,
+    roleDeclarations(sources).map(({ node }) => node.getSourceFile().compilerNode),
+  ).files;
+}
+
+function mayStartThreads(open: OpenProject, path: string): boolean {
+  const text = textOf(open, path);
+  return /\bthreads\b/.test(text) && findImport(text, path, "start", "riven/runtime") !== undefined;
+}

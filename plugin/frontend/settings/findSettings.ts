@@ -1,0 +1,181 @@
+/**
+ * Compares the code of an application with that of its threads. A value is shared if the threads' code uses a copy of it:
+ * a package, or an object that one has made at the top of their modules, such as `const markdown = new MarkdownIt()`.
+ */
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import { isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
+import { isReference, unwrapped } from "../syntax/references.ts";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
+import { nodesIn } from "../syntax/walk.ts";
+import { installedWith } from "./installedWith.ts";
+import { isDropped, isSetting } from "./isSetting.ts";
+import { declarationOf, ofImport, originOf, type Origin } from "./origins.ts";
+
+type NodeTest = (node: ts.Node) => boolean;
+
+interface Shared {
+  readonly packages: ReadonlySet<string>;
+  /** The calls that have made the objects. */
+  readonly objects: ReadonlySet<ts.Node>;
+}
+
+/** Lists the settings that only the application makes. */
+export function findSettings(
+  program: ts.Program,
+  threads: ReadonlySet<string>,
+): readonly { node: ts.Node; origin: Origin }[] {
+  const isOfThreads: NodeTest = (node) => threads.has(node.getSourceFile().fileName);
+  const isFunctionOfThreads: NodeTest = (node) => isOfThreads(node) && declaresFunction(node);
+  const isCallOf = (node: ts.Node, name: string): boolean =>
+    ts.isCallExpression(node) && originOf(program, node.expression)?.path.join() === `${RIVEN},${name}`;
+  const isPure: NodeTest = (node) => isCallOf(node, "pure") || isCallOf(node, "injective");
+  // No result depends on what a sink wraps.
+  const matters: NodeTest = (node) => !isCallOf(node, "sink") && !ts.isDecorator(node) && !isLink(node);
+
+  const files = program
+    .getSourceFiles()
+    .filter((file) => !file.isDeclarationFile && !file.fileName.includes("/node_modules/"));
+  const statements = files
+    .filter(isOfThreads)
+    .flatMap((file) => file.statements.filter((node) => !declaresFunction(node)));
+  const ofThreads = codeOf(program, statements, matters, isFunctionOfThreads);
+  const runsLater = ofThreads.filter((node) => ts.isClassLike(node) || ts.isFunctionLike(node));
+  const shared = sharedBy(program, codeOf(program, runsLater, matters, isOfThreads));
+
+  const methods = ofThreads.filter((node) => ts.isMethodDeclaration(node) || isPure(node));
+  const operationOf = (node: ts.Node): string | undefined =>
+    ts.isCallExpression(node) && sharedOrigin(program, shared, node.expression)
+      ? nameOperation(program, node)
+      : undefined;
+  const operations = new Set(
+    codeOf(program, methods, matters, isFunctionOfThreads).flatMap((node) => operationOf(node) ?? []),
+  );
+  const loading = ofThreads.filter((node) => !isInFunction(node) && configuredBy(program, shared, node) !== undefined);
+  const repeated = new Set(loading.map((node) => meaningOf(program, node)));
+
+  const application = files.filter((file) => !isOfThreads(file));
+  return codeOf(program, application, (node) => !isPure(node) && !isLink(node), isFunctionOfThreads).flatMap((node) => {
+    const origin = configuredBy(program, shared, node);
+    if (origin === undefined || operations.has(operationOf(node) ?? "")) return [];
+    return repeated.has(meaningOf(program, node)) ? [] : [{ node, origin }];
+  });
+}
+
+/** Lists the nodes of some code, and of the top-level statements that declare what it names, if those are followed. */
+function codeOf(
+  program: ts.Program,
+  roots: readonly ts.Node[],
+  enters: NodeTest,
+  follows: NodeTest,
+): readonly ts.Node[] {
+  const units = new Set(roots);
+  const nodes: ts.Node[] = [];
+  for (const unit of units)
+    for (const node of nodesIn(unit, enters)) {
+      nodes.push(node);
+      const declaration = declarationOf(program, node);
+      const statement = ts.findAncestor(declaration, (part) => !ts.isSourceFile(part) && ts.isSourceFile(part.parent));
+      if (statement !== undefined && follows(statement)) units.add(statement);
+    }
+  return nodes;
+}
+
+function sharedBy(program: ts.Program, code: readonly ts.Node[]): Shared {
+  const importers = new Map<string, string>();
+  const objects = new Set<ts.Node>();
+  for (const name of code.filter(ts.isIdentifier)) {
+    const origin = originOf(program, name);
+    if (origin === undefined || origin.package === RIVEN) continue;
+    importers.set(origin.package, posix.dirname(name.getSourceFile().fileName));
+    if (origin.madeBy !== undefined && !isInFunction(origin.madeBy)) objects.add(origin.madeBy);
+  }
+  return { packages: new Set([...importers].flatMap(([name, importer]) => installedWith(name, importer))), objects };
+}
+
+function sharedOrigin(program: ts.Program, shared: Shared, node: ts.Node | undefined): Origin | undefined {
+  const origin = node && originOf(program, node);
+  if (node === undefined || origin === undefined) return undefined;
+  if (origin.madeBy !== undefined) return shared.objects.has(origin.madeBy) ? origin : undefined;
+  if (shared.packages.has(origin.package)) return origin;
+  if (isAccess(node)) return sharedOrigin(program, shared, node.expression);
+  // A plugin such as `moment-timezone` exports the package that it extends.
+  const path = declarationOf(program, node)?.getSourceFile().fileName ?? "";
+  const declaring = /.*\/node_modules\/(?:@types\/)?((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? "";
+  return shared.packages.has(declaring) ? { ...origin, package: declaring } : undefined;
+}
+
+/** Returns the origin of the shared value that a node changes. */
+function configuredBy(program: ts.Program, shared: Shared, node: ts.Node): Origin | undefined {
+  if (ts.isImportDeclaration(node)) {
+    const origin = node.importClause === undefined ? ofImport(program, node.moduleSpecifier) : undefined;
+    return shared.packages.has(origin?.package ?? "") ? origin : undefined;
+  }
+  const target = targetOf(node);
+  if (target !== undefined) return isAccess(target) ? sharedOrigin(program, shared, target.expression) : undefined;
+  if (!ts.isCallExpression(node)) return undefined;
+  const called = sharedOrigin(program, shared, node.expression);
+  if (called !== undefined) return isSetting(program.getTypeChecker(), node, called.madeBy) ? called : undefined;
+  const passed = isDropped(node) ? sharedOrigin(program, shared, node.arguments[0]) : undefined;
+  return passed !== undefined && changesArgument(program, node) ? passed : undefined;
+}
+
+function targetOf(node: ts.Node): ts.Expression | undefined {
+  if (isAssignment(node)) return unwrapped(node.left);
+  if (isUpdate(node)) return unwrapped(node.operand);
+  return ts.isDeleteExpression(node) ? unwrapped(node.expression) : undefined;
+}
+
+/** Holds for `addFormats(ajv)` and `Object.assign(Big, settings)`, but not for `app.use(schema)`. */
+function changesArgument(program: ts.Program, call: ts.CallExpression): boolean {
+  const checker = program.getTypeChecker();
+  const callee = originOf(program, call.expression);
+  if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, undefined);
+  const owner = isAccess(call.expression) ? checker.getSymbolAtLocation(call.expression.expression) : undefined;
+  return owner === checker.resolveName("Object", undefined, ts.SymbolFlags.Value, false);
+}
+
+/**
+ * Names what a call does by the type of its function, which the levels of a logger have in common. An argument tells the
+ * setter `dayjs.locale("de")` from the getter.
+ */
+function nameOperation(program: ts.Program, { expression, arguments: passed }: ts.CallExpression): string {
+  const [declaration] = program.getTypeChecker().getTypeAtLocation(expression).getSymbol()?.declarations ?? [];
+  return `${declaration === undefined ? meaningOf(program, expression) : placeOf(declaration)} ${String(passed.length > 0)}`;
+}
+
+/** Is equal for two statements that do the same to the same values, whatever names their modules give to those. */
+function meaningOf(program: ts.Program, node: ts.Node): string {
+  if (ts.isLiteralExpression(node)) return JSON.stringify([node.kind, node.text]);
+  const origin = ts.isIdentifier(node) ? originOf(program, node) : undefined;
+  if (origin !== undefined) return origin.madeBy === undefined ? origin.path.join() : placeOf(origin.madeBy);
+  if (ts.isIdentifier(node)) {
+    const declaration = isReference(node) ? declarationOf(program, node) : undefined;
+    return declaration === undefined ? node.text : placeOf(declaration);
+  }
+  const parts: string[] = [];
+  node.forEachChild((child) => void parts.push(meaningOf(program, child)));
+  if (parts.length === 0 || ts.isPrefixUnaryExpression(node)) parts.push(node.getText());
+  return `${String(node.kind)}(${parts.join()})`;
+}
+
+function placeOf(node: ts.Node): string {
+  return `${node.getSourceFile().fileName}:${String(node.pos)}`;
+}
+
+/** Tests for a statement whose code runs only if other code names it. */
+function declaresFunction(statement: ts.Node): boolean {
+  if (!ts.isVariableStatement(statement)) return ts.isFunctionDeclaration(statement);
+  return statement.declarationList.declarations.every(
+    ({ initializer }) => initializer && ts.isFunctionLike(initializer),
+  );
+}
+
+/** Tests for the names of an import or an export, which use nothing. */
+function isLink(node: ts.Node): boolean {
+  return ts.isImportClause(node) || ts.isExportDeclaration(node);
+}
+
+function isInFunction(node: ts.Node): boolean {
+  return ts.findAncestor(node, ts.isFunctionLike) !== undefined;
+}

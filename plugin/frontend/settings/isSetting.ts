@@ -1,0 +1,65 @@
+/**
+ * Tells a setting from an operation by the signature of a call, because nothing declares which is which.
+ *
+ *     setDefaultOptions({ locale });             // a setting: the result is dropped
+ *     const Money = Decimal.set({ precision });  // a setting: it returns the package's own object
+ *     markdown.disable("link");                  // a setting: it returns its receiver, or nothing
+ *     schema.parse(input);                       // an operation: an object answers with a value
+ *     merge(target, defaults);                   // an operation: the type of the result is that of an argument
+ *     const Exact = Decimal.clone();             // an operation: a setter needs an argument
+ */
+import { ts } from "ts-morph";
+import { isAccess } from "../desugar/nodes.ts";
+import { contains } from "../syntax/contains.ts";
+import { isWrapper } from "../syntax/references.ts";
+
+/** @param madeBy The call that has made the receiver. It is absent for the package's own exports. */
+export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, madeBy: ts.Node | undefined): boolean {
+  // With `void`, the author vouches for a call.
+  if (ts.isVoidExpression(userOf(call).parent)) return false;
+  const signature = checker.getResolvedSignature(call);
+  const declaration = signature?.declaration;
+  if (signature === undefined || declaration === undefined || ts.isJSDocSignature(declaration)) return isDropped(call);
+  if (checker.getTypePredicateOfSignature(signature) !== undefined || returnsArgument(checker, declaration))
+    return false;
+  const result = checker.getReturnTypeOfSignature(signature);
+  const receiver = isAccess(call.expression) ? checker.getTypeAtLocation(call.expression.expression) : undefined;
+  const isChained = receiver !== undefined && isSameKind(result, receiver);
+  if (((checker.getAwaitedType(result) ?? result).flags & ts.TypeFlags.Void) !== 0) return true;
+  if (isDropped(call)) return madeBy === undefined || isChained;
+  if (!isChained || declaration.parameters.every((parameter) => checker.isOptionalParameter(parameter))) return false;
+  // What a factory makes, such as a schema, is usually immutable, and its methods return changed copies.
+  return madeBy === undefined || (ts.isNewExpression(madeBy) && declaration.type?.kind === ts.SyntaxKind.ThisType);
+}
+
+/** Ignores type arguments. A class has the symbol of its instances. */
+function isSameKind(result: ts.Type, receiver: ts.Type): boolean {
+  if (receiver.getConstructSignatures().length > 0) return result === receiver;
+  return result.getSymbol() !== undefined && result.getSymbol() === receiver.getSymbol();
+}
+
+export function isDropped(node: ts.Node): boolean {
+  const user = userOf(node);
+  const { parent } = user;
+  if (ts.isConditionalExpression(parent)) return parent.condition !== user && isDropped(parent);
+  if (ts.isBinaryExpression(parent))
+    return parent.right === user && SEQUENCES.has(parent.operatorToken.kind) && isDropped(parent);
+  return ts.isExpressionStatement(parent);
+}
+
+const SEQUENCES: ReadonlySet<ts.SyntaxKind> = new Set([
+  ...[ts.SyntaxKind.AmpersandAmpersandToken, ts.SyntaxKind.BarBarToken],
+  ...[ts.SyntaxKind.QuestionQuestionToken, ts.SyntaxKind.CommaToken],
+]);
+
+function userOf(node: ts.Node): ts.Node {
+  return isWrapper(node.parent) || ts.isAwaitExpression(node.parent) ? userOf(node.parent) : node;
+}
+
+function returnsArgument(checker: ts.TypeChecker, { type, typeParameters }: ts.SignatureDeclaration): boolean {
+  const isParameter = (node: ts.Node): boolean => {
+    const declaration = ts.isIdentifier(node) ? checker.getSymbolAtLocation(node)?.declarations?.[0] : undefined;
+    return typeParameters?.some((parameter) => parameter === declaration) === true;
+  };
+  return type !== undefined && contains(type, isParameter);
+}

@@ -1,0 +1,194 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { Engine } from "../../../../plugin/editor/engine/engine.ts";
+import { compile } from "../../../../plugin/pipeline.ts";
+import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
+
+/** The declarations of each package, abridged from the real ones, and its dependencies. */
+const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependencies: string[]] } = {
+  "decimal.js": [
+    `export default class Decimal { constructor(text: string); plus(n: number): Decimal; static max(...n: number[]): Decimal;
+       static set(config: object): typeof Decimal; static clone(config?: object): typeof Decimal; }`,
+  ],
+  "big.js": ["declare const Big: { (text: string): object; DP: number }; export default Big;"],
+  "date-fns": ["export function format(text: string): string; export function setDefaultOptions(to: object): void;"],
+  dayjs: [
+    `declare function dayjs(text: string): dayjs.Dayjs; export = dayjs;
+     declare namespace dayjs { class Dayjs { add(n: number): Dayjs } function locale(name?: string): string; function extend<T>(plugin: T): Dayjs; }`,
+  ],
+  zones: [
+    'import dayjs = require("dayjs"); export = dayjs; declare module "dayjs" { const tz: { setDefault(zone: string): void } }',
+    "dayjs",
+  ],
+  "markdown-it": [
+    "export default class MarkdownIt { options: { html: boolean }; disable(rule: string): this; render(text: string): string; }",
+  ],
+  anchors: ["export default function anchors(markdown: object): void;", "markdown-it"],
+  prices: ["export function total(text: string): string;", "rounding"],
+  rounding: ["declare const rounding: { mode: string }; export default rounding;"],
+  lodash: ["export function merge<A, B>(target: A, source: B): A & B; export function trim(text: string): string;"],
+  "tiny-invariant": ["export default function invariant(condition: unknown): asserts condition;"],
+  picocolors: ["declare const pc: { green(text: string): string; red(text: string): string }; export default pc;"],
+  zod: [
+    `interface Schema { parse(input: unknown): string; safeParse(input: unknown): { success: boolean }; refine(test: () => boolean): this }
+     export const z: { string(): Schema; discriminatedUnion(key: string, of: Schema[]): Schema; config(to?: object): object };`,
+  ],
+  pino: [
+    `interface Log { (text: string): void } interface Logger { info: Log; debug: Log; child(of: object): Logger }
+     export function pino(): Logger;`,
+  ],
+  fastify: [
+    "export default function Fastify(options: object): { listen(port: number): void; use(what: object): void };",
+    "pino",
+  ],
+};
+
+const SHARED = `
+  import Decimal from "decimal.js"; import MarkdownIt from "markdown-it"; import { pino } from "pino"; import { z } from "zod";
+  export { default as Big } from "big.js";
+  export const markdown = new MarkdownIt();
+  export const Form = z.string();
+  export const base = pino();
+  export const traced = pino();
+  export function configure(): void { Decimal.set({ precision: 1 }); }`;
+
+const SERVICE = `
+  import { Ask, pure, Service, sink } from "riven";
+  import Decimal from "decimal.js"; import dayjs from "dayjs"; import { format } from "date-fns"; import { total } from "prices";
+  import invariant from "tiny-invariant"; import { trim } from "lodash"; import pc from "picocolors";
+  import { base, Big, Form, markdown, traced } from "./shared.ts";
+  dayjs.extend("utc");
+  export const child = base.child({});
+  export const log = sink(child);
+  export const price = pure((text: string): string => {
+    invariant(text !== "");
+    traced.debug(text);
+    return [new Decimal(text), Big(text), dayjs(text), format(text), markdown.render(text), total(text), dayjs.locale(),
+      trim(text), pc.red(text), Form.parse(text)].join();
+  });
+  @Service() export class Prices {
+    private readonly prices = new Map<string, string>();
+    @Ask() put(id: string, text: string): void { this.prices.set(id, price(text)); log.info(id); }
+  }`;
+
+const REFUSED = [
+  ["decimal.js", 'import Decimal from "decimal.js"; Decimal.set({ precision: 1 });'],
+  ["decimal.js", 'import D from "decimal.js"; const Money = D; export function boot() { Money.set({}); }'],
+  ["decimal.js", 'export async function boot() { const { default: D } = await import("decimal.js"); D.set({}); }'],
+  ["decimal.js", 'import Decimal from "decimal.js"; export const Money = Decimal.set({ precision: 1 });'],
+  ["decimal.js", 'import Decimal from "decimal.js"; export const boot = () => Decimal.set({});'],
+  ["big.js", 'import Big from "big.js"; Big.DP = 2;'],
+  ["big.js", 'import Big from "big.js"; export const places = Big.DP++;'],
+  ["big.js", 'import Big from "big.js"; Object.assign(Big, { DP: 2 });'],
+  ["big.js", 'import { Big } from "./shared.ts"; (Big as any).DP = 2;'],
+  ["date-fns", 'import { setDefaultOptions } from "date-fns"; export const boot = () => setDefaultOptions({});'],
+  ["dayjs", 'import dayjs from "dayjs"; dayjs.extend("timezone");'],
+  ["dayjs", 'import dayjs from "dayjs"; Date.now() > 0 && dayjs.locale("de");'],
+  ["dayjs", 'import "dayjs/locale/de";'],
+  ["dayjs", 'import dayjs from "zones"; dayjs.tz.setDefault("UTC");'],
+  ["markdown-it", 'import { markdown } from "./shared.ts"; markdown.disable("link");'],
+  ["markdown-it", 'import { markdown } from "./shared.ts"; export default markdown.disable("link");'],
+  ["markdown-it", 'import * as shared from "./shared.ts"; shared.markdown.options.html = true;'],
+  ["markdown-it", 'import anchors from "anchors"; import { markdown } from "./shared.ts"; anchors(markdown);'],
+  ["rounding", 'import rounding from "rounding"; rounding.mode = "up";'],
+  ["zod", 'import { z } from "zod"; z.config({ jitless: true });'],
+] as const;
+
+const ACCEPTED = [
+  'import { Form } from "./shared.ts"; export const isValid = Form.safeParse("").success; Form.safeParse(""); Form.parse("");',
+  'import { z } from "zod"; import { Form } from "./shared.ts"; export const Command = z.discriminatedUnion("type", [Form.refine(() => true)]);',
+  'import Fastify from "fastify"; import { base, Form } from "./shared.ts"; const app = Fastify({ base }); app.use(Form); app.listen(80);',
+  'import pc from "picocolors"; console.log(pc.green("starting"));',
+  'import { base, traced } from "./shared.ts"; base.info("listening"); traced.info("listening");',
+  'import Decimal from "decimal.js"; const sum = new Decimal("1"); sum.plus(2); console.log(Decimal.max(1, 2), Decimal.clone({}));',
+  'import Decimal from "decimal.js"; import { pure } from "riven"; void Decimal.max(1, 2); pure(() => { Decimal.max(3); })();',
+  "import day from \"dayjs\"; day.extend('utc');",
+  'import invariant from "tiny-invariant"; invariant(Date.now() > 1);',
+  'import { merge } from "lodash"; const options = {}; merge(options, { port: 80 });',
+  'import MarkdownIt from "markdown-it"; const own = new MarkdownIt(); own.disable("link");',
+  'import { configure } from "./shared.ts";',
+];
+
+const SETTING = 'import Big from "big.js"; Big.DP = 2;';
+
+function writeProject(files: { readonly [path: string]: string }): string {
+  const installed = Object.entries(PACKAGES).flatMap(([name, [types, ...dependencies]]) => [
+    [`node_modules/${name}/index.d.ts`, types] as const,
+    [
+      `node_modules/${name}/package.json`,
+      JSON.stringify({ name, dependencies: Object.fromEntries(dependencies.map((other) => [other, "*"])) }),
+    ] as const,
+  ]);
+  const sources = { "src/shared.ts": SHARED, "src/service.ts": SERVICE, ...files };
+  return writeTemporaryProject({ ...Object.fromEntries(installed), ...sources }, { verbatimModuleSyntax: false });
+}
+
+const settingsIn = (diagnostics: readonly Diagnostic[], file: string): readonly string[] =>
+  diagnostics.filter(({ span }) => span.file === file).map(({ code, message }) => `${code} ${message}`);
+
+describe("the settings of packages", () => {
+  const modules = [...REFUSED.map(([, code]) => code), ...ACCEPTED];
+  const pathOf = (code: string): string => `src/module${String(modules.indexOf(code))}.ts`;
+  let root: string;
+  let diagnostics: readonly Diagnostic[];
+  beforeAll(() => {
+    root = writeProject({
+      ...Object.fromEntries(modules.map((code) => [pathOf(code), code])),
+      "main.ts": ["src/service.ts", ...modules.map(pathOf)].map((path) => `import "./${path}";`).join(""),
+      "plain.mjs": `import "./src/service.ts"; ${SETTING}`,
+      "report.ts": SETTING,
+      "test/prices.ts": `import "../src/service.ts"; ${SETTING}`,
+    });
+    ({ diagnostics } = compile(join(root, "src")));
+  });
+  afterAll(() => rmSync(root, { recursive: true }));
+
+  it.each(REFUSED)("refuses a setting of %s: %s", (name, code) => {
+    expect(settingsIn(diagnostics, pathOf(code))).toEqual([
+      `RVN460 only the application configures \`${name}\`, which its threads use`,
+    ]);
+  });
+
+  it.each(ACCEPTED)("accepts %s", (code) => {
+    expect(settingsIn(diagnostics, pathOf(code))).toEqual([]);
+  });
+
+  it("reads JavaScript, but no test, and no program that lacks the service", () => {
+    const others = diagnostics.map(({ span }) => span.file).filter((file) => !file.startsWith("src/module"));
+    expect(others).toEqual(["plain.mjs"]);
+  });
+});
+
+it("follows an editor's unsaved text, also into a function that only the application calls", () => {
+  const main = 'import "./service.ts"; import { configure } from "./shared.ts";';
+  const root = writeProject({ "src/main.ts": main });
+  const engine = new Engine();
+  const check = (): readonly string[] =>
+    engine.check(join(root, "src")).diagnostics.map(({ code, span }) => `${code} ${span.file}`);
+  try {
+    expect(check()).toEqual([]);
+    engine.setText(join(root, "src/main.ts"), `${main} configure();`);
+    expect(check()).toEqual(["RVN460 src/shared.ts"]);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+});
+
+it("checks a protocol without a service only if the application starts threads", () => {
+  const main = (options: string): string =>
+    `import { start } from "riven/runtime"; import "./src/service.ts"; ${SETTING} await start({ ${options} });`;
+  const role = SERVICE.replace("Service,", "Role,")
+    .replace("@Service()", "@Role({ external: true }) export abstract class Client {} @Role()")
+    .replace("id: string, text: string", "{ id, text }: { id: string; text: string }");
+  const root = writeProject({ "src/service.ts": role, "main.ts": main("") });
+  const engine = new Engine();
+  const check = (): readonly string[] => engine.check(join(root, "src")).diagnostics.map(({ code }) => code);
+  try {
+    expect(check()).toEqual([]);
+    engine.setText(join(root, "main.ts"), main("threads: 2"));
+    expect(check()).toEqual(["RVN460"]);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+});

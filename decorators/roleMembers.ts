@@ -1,6 +1,6 @@
 /**
  * Records the members that a role's classes have when the role has been defined. A rewritten system compares them before
- * it starts; see runtime/state/constants/freezeRoles.ts. This needs no loader.
+ * it starts; see runtime/state/constants/roleParts.ts. This needs no loader.
  */
 import { ambient, HIDDEN } from "./ambient.ts";
 import type { RoleClass } from "./binding.ts";
@@ -26,15 +26,16 @@ export function recordMembers(role: RoleClass): void {
     if (!recorded.has(holder)) recorded.set(holder, ambient.modules?.loaded.get(holder) ?? membersOf(holder));
 }
 
-/** Copies the members of a class or a prototype without running a getter. */
-export function membersOf(holder: object): Content {
-  const names = Object.getOwnPropertyNames(holder).filter((name) => !name.startsWith(HIDDEN));
-  const describe = (name: string): TypedPropertyDescriptor<unknown> | undefined =>
-    Object.getOwnPropertyDescriptor(holder, name);
-  const properties = names.map((name) => ({ name, ...describe(name) }));
+/** Copies the members of a class, a prototype or a record without running a getter. */
+export function membersOf(holder: object, keys: readonly PropertyKey[] = Object.getOwnPropertyNames(holder)): Content {
+  const describe = (key: PropertyKey): TypedPropertyDescriptor<unknown> | undefined =>
+    Object.getOwnPropertyDescriptor(holder, key);
+  const properties = keys
+    .map((key) => ({ name: String(key), ...describe(key) }))
+    .filter(({ name }) => !name.startsWith(HIDDEN));
   const paired = properties.filter(({ get, set }) => get !== undefined && set !== undefined);
   return {
-    names: [...names, ...paired.map(({ name }) => name)],
+    names: [...properties, ...paired].map(({ name }) => name),
     values: [...properties.map(({ get, set, value }) => get ?? set ?? value), ...paired.map(({ set }) => set)],
     prototype: Object.getPrototypeOf(holder),
   };

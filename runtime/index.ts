@@ -63,7 +63,8 @@ export {
   testimonyOf,
   writeProcessRecord,
 } from "./tcp/process/processDirectory.ts";
-export { prepareWrite } from "./embedded/logStream.ts";
+export { isFarBehind } from "./embedded/logStream.ts";
+export { takeThread } from "./state/owner.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./tcp/process/startNode.ts";
 export { type ProcessUsage, usageOf } from "./tcp/process/usage.ts";
 export { standBy } from "./tcp/process/standBy.ts";

@@ -2,7 +2,6 @@
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { DataDirectory } from "../parts/durable/durability/dataDirectory.ts";
 import { ApplicationClient, type Client } from "../client/client.ts";
-import { leaveBuiltInsUnlocked } from "../host/builtIns.ts";
 import { UNLIMITED_TURN } from "../host/turnLimit.ts";
 import { NodeRuntime } from "../host/nodeRuntime.ts";
 import type { Parts } from "../host/interfaces/parts.ts";
@@ -99,7 +98,6 @@ export interface Hosting {
 
 export async function embedSystem(options: Omit<StartOptions, "threads">, hosting: Hosting): Promise<EmbeddedSystem> {
   const { partitions, log = standardLog() } = options;
-  leaveBuiltInsUnlocked();
   requireCurrent(options.rewritten ?? options.system.rewritten);
   const declared = declaredMembership(options);
   const membership = {

@@ -1,23 +1,11 @@
-/** Writes logs so that their reader, which may exit, stall or fill a disk, cannot end or block the process. */
+/** Writes logs so that their reader, which may exit, stall or fill a disk, cannot end the process or fill its memory. */
+import { Console } from "node:console";
 
 /** Beyond this backlog, in characters, output is dropped. */
 const MAX_BACKLOG = 1024 * 1024;
 
-/** Node's own streams for a pipe, a socket or a terminal have such a handle. */
-interface WithHandle {
-  readonly _handle?: { readonly setBlocking?: (isBlocking: boolean) => void } | null;
-}
-
-function ignore(): void {
-  // There is no other place to report that the log cannot be written.
-}
-
-/** Makes the next write to a standard stream harmless, or returns false if that write must be omitted. */
-export function prepareWrite(stream: NodeJS.WriteStream): boolean {
-  if (!stream.listeners("error").includes(ignore)) stream.on("error", ignore);
-  // A terminal blocks after Ctrl-S. A pipe blocks once another process that shares it has exited, or has started a child.
-  (stream as WithHandle)._handle?.setBlocking?.(false);
-  return stream.writableLength < MAX_BACKLOG;
+export function isFarBehind(stream: NodeJS.WriteStream): boolean {
+  return stream.writableLength >= MAX_BACKLOG;
 }
 
 /**
@@ -30,13 +18,14 @@ export function standardLog(
 ): (message: string, level?: "info" | "error") => void {
   let dropped = 0;
   return (message, level) => {
-    if (!prepareWrite(process.stderr)) {
+    if (isFarBehind(process.stderr)) {
       dropped++;
       return;
     }
-    if (dropped > 0)
-      process.stderr.write(`${format(`Dropped ${String(dropped)} lines, because the log was not read.`)}\n`);
+    // The stream is the application's. A console ignores its errors without leaving a listener on it.
+    const output = new Console(process.stderr);
+    if (dropped > 0) output.log(format(`Dropped ${String(dropped)} lines, because the log was not read.`));
     dropped = 0;
-    process.stderr.write(`${format(message, level)}\n`);
+    output.log(format(message, level));
   };
 }

@@ -25,6 +25,7 @@ import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "./scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
 import { InputError } from "../wire/schema/inputError.ts";
+import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise } from "../system/componentObject.ts";
@@ -39,6 +40,7 @@ import type { OwnershipCheck } from "./ownershipCheck.ts";
 export interface ActivationParts {
   readonly instance: DeployedInstance;
   readonly guard: Watchdog | undefined;
+  readonly watch: ChangeWatch | undefined;
   readonly clock: TimerClock | undefined;
   readonly isServer: boolean;
   readonly counters: Pick<HostCounters, "activations" | "sent" | "abandoned">;
@@ -150,6 +152,16 @@ export class Activations {
     // A node that is stopping anyway would not report its crash, so the failure is reported too.
     problems.reportFailure({ handler, error, isAnswered: false }, true);
     if (stop !== undefined) problems.reportStop(stop);
+  }
+
+  /** Stops the instance if a class or a constant has changed, and returns whether one has. */
+  stopAfterChange(): boolean {
+    const change = this.#parts.watch?.look();
+    if (change === undefined) return false;
+    const isNew = !this.#hasCrashed;
+    this.#hasCrashed = true;
+    if (isNew) this.#parts.problems.reportStop(change);
+    return true;
   }
 
   setTimers(changes: readonly TimerChange[]): void {

@@ -73,8 +73,7 @@ import { shareOf } from "../wire/routing/shares.ts";
 import { messageOf } from "../wire/routing/variants.ts";
 import { InitialTimers } from "./scope/initialTimers.ts";
 import { machineInputs } from "./scope/inputs.ts";
-import { freezeConstants } from "../state/constants/freezeConstants.ts";
-import { freezeRoles } from "../state/constants/freezeRoles.ts";
+import { guardCode } from "../state/constants/guardCode.ts";
 import { requireLoader } from "./scope/requireLoader.ts";
 import { drawTestsOf } from "./scope/drawnKeys.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
@@ -176,6 +175,7 @@ export class HostAssembly {
     this.references = new References(deployment, instance.node, this.outbox);
     this.coordination = this.#coordinate();
     this.ownership = this.#createOwnershipCheck();
+    const watch = role.external ? undefined : guardCode(deployment);
     const continues = !role.external && this.#prepareCode();
 
     const initial = new InitialTimers(role, instance);
@@ -201,6 +201,7 @@ export class HostAssembly {
     this.activations = new Activations({
       instance,
       guard: options.guard,
+      watch,
       clock: options.clock,
       isServer: !role.external,
       counters: this.counters,
@@ -213,8 +214,15 @@ export class HostAssembly {
       oneShots: this.#oneShots,
       durability: this.durability,
     });
-    const { outbox, channels, durability } = this;
-    this.turns = new Turns({ outbox, channels, log: durability, clock: options.clock, emit: options.emit });
+    const { activations, outbox, channels, durability } = this;
+    this.turns = new Turns({
+      activations,
+      outbox,
+      channels,
+      log: durability,
+      clock: options.clock,
+      emit: options.emit,
+    });
     this.recovered = this.#recover();
     this.handlers = this.#findHandlers(object, initial);
   }
@@ -270,8 +278,6 @@ export class HostAssembly {
     const { deployment, parts } = this.options;
     const { role, deployed } = this.routes;
     protectBuiltIns();
-    freezeConstants(deployment.constants);
-    freezeRoles(deployment.frozenRoles);
     const hasCode = deployed.componentClass !== CoordinatorOfPartitions;
     const schema = hasCode ? deployment.schema?.roles[role.name] : undefined;
     const continues = requireLoader(role.name, deployed.componentClass, deployed.route.continues ?? false, schema);

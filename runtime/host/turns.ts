@@ -10,9 +10,11 @@ import type { TimerClock } from "./interfaces/asyncPart.ts";
 import type { Channels } from "./interfaces/coordinationPart.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
 import type { Emit, Message } from "../wire/message.ts";
+import type { Activations } from "./activations.ts";
 import type { Outbox } from "./outbox.ts";
 
 export interface TurnParts {
+  readonly activations: Pick<Activations, "stopAfterChange">;
   readonly outbox: Outbox;
   readonly channels: Channels | undefined;
   readonly log: Pick<ActivationLog, "endTurn" | "peekRecord"> | undefined;
@@ -47,6 +49,7 @@ export class Turns {
   }
 
   begin(): void {
+    this.#parts.activations.stopAfterChange();
     this.isOpen = true;
     this.#parts.clock?.beginTurn?.();
   }
@@ -64,12 +67,14 @@ export class Turns {
 
   /** Seals the batch, and sends it or holds it. */
   end(): void {
-    const { outbox, channels, log, clock, emit } = this.#parts;
+    const { activations, outbox, channels, log, clock, emit } = this.#parts;
     this.isOpen = false;
     clock?.endTurn?.();
     for (const report of channels?.takeReports() ?? []) outbox.add(report);
     const { weight } = outbox;
     const batch = outbox.takeBatch();
+    // The other partitions would not see what a handler of this turn has done to a class or a constant.
+    if (activations.stopAfterChange()) return;
     const release = (): void => {
       this.unsynced -= weight;
       if (batch.length > 0) (channels?.pass ?? emit)(batch);

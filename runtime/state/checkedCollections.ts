@@ -16,6 +16,7 @@ import type { RestrictedLocation } from "./membrane.ts";
 import { Existing } from "./membraneViews.ts";
 import { addNewerMethods } from "./newerMethods.ts";
 import { printable } from "./plainView.ts";
+import { isAlterable } from "./fixedObjects.ts";
 
 interface Check {
   readonly location: RestrictedLocation;
@@ -52,7 +53,7 @@ class Checked extends Existing {
 /** Tests for a collection, or a lattice over one, that {@link checkCollection} accepts. */
 export function isCheckable(value: unknown): boolean {
   const collection = containerOf(value);
-  if (!isObject(collection) || !Object.isExtensible(collection)) return false;
+  if (!isObject(collection) || !isAlterable(collection)) return false;
   return CHECKED_PROTOTYPES.has(Object.getPrototypeOf(collection));
 }
 

@@ -13,7 +13,8 @@ import { isBound } from "../../decorators/binding.ts";
 import { checkedValues, isObject, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import { checkCollection, isCheckable, releaseCollection } from "./checkedCollections.ts";
 import type { RestrictedLocation } from "./membrane.ts";
-import { isDeletedByClass, isNumeral } from "./properties.ts";
+import { isDeletedByClass, isNumeral, define, type RawRecord } from "./properties.ts";
+import { isConstant } from "./fixedObjects.ts";
 
 /** @param locationOf Returns undefined for a field that needs no check. */
 export function checkFields(instance: object, locationOf: (name: string) => RestrictedLocation | undefined): void {
@@ -28,7 +29,7 @@ export function checkFields(instance: object, locationOf: (name: string) => Rest
 /** Tests for a property that can become an accessor. */
 export function isOrdinaryProperty(holder: object, name: string): boolean {
   const property = Object.getOwnPropertyDescriptor(holder, name);
-  return property?.writable === true && property.configurable === true;
+  return property?.writable === true && property.configurable === true && !isConstant(holder);
 }
 
 /** Tests for a container whose keys can be checked. */
@@ -126,7 +127,7 @@ function viewFor(raw: object, location: RestrictedLocation): object {
     set(_, name, value, receiver) {
       if (receiver !== view) return Reflect.set(raw, name, value, receiver);
       write(name, value);
-      return Reflect.set(raw, name, value);
+      return name === "__proto__" ? define(raw as RawRecord, name, value) : Reflect.set(raw, name, value);
     },
     defineProperty(_, name, property) {
       write(name, property.value);

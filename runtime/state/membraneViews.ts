@@ -9,6 +9,7 @@
  */
 import { BOUND } from "../../decorators/binding.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
+import { isFixed } from "./fixedObjects.ts";
 
 /** Makes its argument the `this` of a subclass, which then adds its private fields to that object. */
 export const Existing = function (object: object): object {
@@ -164,7 +165,7 @@ export function isImmutable(value: object): boolean {
 }
 
 function isFrozenThroughout(record: object): boolean {
-  if (!Object.isFrozen(record)) return false;
+  if (!isFixed(record)) return false;
   for (const name in record) {
     const value = (record as Readonly<Record<string, unknown>>)[name];
     if (--budget < 0) return false;

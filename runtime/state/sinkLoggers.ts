@@ -11,6 +11,7 @@ import { isBound } from "../../decorators/binding.ts";
 import { sink } from "../../decorators/sink.ts";
 import { isMap, isObject } from "../wire/codec/plainData.ts";
 import { dataEntries } from "./walkReferences.ts";
+import { isFixed } from "./fixedObjects.ts";
 
 /** Turns the loggers that some objects of a newly constructed instance reach into sinks. */
 export function sinkLoggers(roots: readonly object[]): void {
@@ -21,8 +22,9 @@ export function sinkLoggers(roots: readonly object[]): void {
     for (const [key, value] of entries) {
       if (!mayHoldLogger(value)) continue;
       if (!isNestLogger(value)) holders.add(value);
-      else if (!isMap(holder)) Reflect.set(holder, String(key), sink(value));
-      else if (!Object.isFrozen(holder)) holder.set(key, sink(value));
+      else if (isFixed(holder)) continue;
+      else if (isMap(holder)) holder.set(key, sink(value));
+      else Reflect.set(holder, String(key), sink(value));
     }
   }
 }

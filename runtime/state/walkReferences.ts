@@ -7,7 +7,7 @@
  */
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
-import { isFrozenConstant } from "./constants/freezeConstants.ts";
+import { isConstant } from "./fixedObjects.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isMap, isSet, kindOf } from "../wire/codec/plainData.ts";
 import { rawOf } from "./membraneViews.ts";
@@ -61,7 +61,7 @@ export function reachesMutable(root: object): boolean {
 }
 
 export function isMutable(value: object): boolean {
-  if (typeof value === "function" || isFrozenConstant(value)) return false;
+  if (typeof value === "function" || isConstant(value)) return false;
   const isCollection = isMap(value) || isSet(value);
   const changesEvenIfFrozen = isCollection || ArrayBuffer.isView(value) || isDate(value);
   return changesEvenIfFrozen || !Object.isFrozen(value);

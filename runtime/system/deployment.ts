@@ -5,7 +5,7 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Trigger } from "../../decorators/markers.ts";
-import type { FrozenRole } from "../state/constants/freezeRoles.ts";
+import type { FrozenRole } from "../state/constants/roleParts.ts";
 import type { ModuleConstant } from "../state/constants/moduleConstant.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { DeployedReplication, SealedColumns } from "./coordinationLayout.ts";

@@ -9,7 +9,7 @@
 import { initialInterval, isInitialTimer } from "../../decorators/reservedNames.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, type Trigger } from "../../decorators/markers.ts";
-import type { FrozenRole } from "../state/constants/freezeRoles.ts";
+import type { FrozenRole } from "../state/constants/roleParts.ts";
 import { isOfPackageAt } from "./isCopyable.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import {

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { describeRole } from "../../decorators/markers.ts";
-import { leaveBuiltInsUnlocked } from "../host/builtIns.ts";
+import { takeThread } from "../state/owner.ts";
 import { NodeRuntime } from "../host/nodeRuntime.ts";
 import { lookaheadSourceOf } from "../host/interfaces/lookahead.ts";
 import { watchMethods } from "../host/scope/hostScope.ts";
@@ -16,7 +16,7 @@ import type { Validation } from "../wire/schema/inputRules.ts";
 import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
 import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import type { DeployedInstance } from "../wire/address.ts";
-import { digestsOfConstants } from "../tcp/cluster/startingValues.ts";
+import { digestsOfConstants } from "../state/constants/digests.ts";
 import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { RemoteCauses } from "./causeTable.ts";
@@ -50,8 +50,7 @@ export async function runWorker(program: WorkerProgram): Promise<void> {
   const main = parentPort as MessagePort;
   const report = (content: WorkerReport): void => main.postMessage(content);
   watchMethods(noteActivity(activity, (method) => report({ kind: "method", method })));
-  // Packages may extend the built-ins here as they may on the main thread.
-  leaveBuiltInsUnlocked();
+  takeThread("worker");
   const deployment = deployCopy(system, program);
   await findEmptyContext();
   const instances = instancesOfWorker(deployment, thread, ports.length - 1);

@@ -1,11 +1,11 @@
 /** Runs the instances of an embedded system in worker threads. */
 import { workerData } from "node:worker_threads";
-import { ambient } from "../../decorators/ambient.ts";
 import { MAX_PARTITIONS } from "../../decorators/plan.ts";
-import { findDifference, type StartingValue } from "../state/constants/digests.ts";
-import { freezeConstants, freezeExported } from "../state/constants/freezeConstants.ts";
-import { freezeRoles } from "../state/constants/freezeRoles.ts";
-import { findConstant, hasIdentity, type ModuleConstant } from "../state/constants/moduleConstant.ts";
+import { ChangeWatch } from "../state/constants/changeWatch.ts";
+import { findCallersCopy } from "../state/constants/constantParts.ts";
+import { digestsOfConstant, findDifference, type StartingValue } from "../state/constants/digests.ts";
+import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import { partsOfRole } from "../state/constants/roleParts.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { serverInstances } from "../system/membership.ts";
@@ -18,7 +18,6 @@ import {
   type StartOptions,
 } from "../embedded/embed.ts";
 import { standardLog } from "../embedded/logStream.ts";
-import { digestsOfConstant } from "../tcp/cluster/startingValues.ts";
 import { availableCores } from "../host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";
 import { CauseTable } from "./causeTable.ts";
@@ -73,9 +72,11 @@ export function embedOnThreads(options: StartOptions, settings: ThreadSettings):
 async function openThreads(options: ServersOptions, settings: ThreadSettings): Promise<Servers> {
   const { deployment, membership, data, log } = options;
   const system = systemDataOf(deployment, membership);
-  const ownValues = deployment.constants.flatMap(freezeOwnCopy);
-  // The workers load the classes anew, so they would miss a method that the application has replaced.
-  freezeRoles(deployment.frozenRoles);
+  // The workers load the modules anew, so they would miss `LIMITS.perUser = 5` here, or a replaced method.
+  const copies = deployment.constants.map((constant) => ({ constant, ...findCallersCopy(constant) }));
+  const ownValues = copies.flatMap(({ constant, value }) => digestsOfConstant(constant, value));
+  const parts = [...deployment.frozenRoles.flatMap(partsOfRole), ...copies.flatMap((copy) => copy.parts)];
+  const watch = new ChangeWatch(parts);
   const count = Math.min(settings.threads, serverInstances(deployment).length);
   const backlogs = new Backlogs(count + 1);
   const causes = callsApplication(deployment) ? new CauseTable() : undefined;
@@ -91,12 +92,13 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   });
   let servers: ThreadServers | undefined;
   try {
-    servers = new ThreadServers(options, workers, backlogs, causes);
+    servers = new ThreadServers(options, workers, backlogs, causes, watch);
     const reports = await workers.command("inspect");
     data?.claim(new Map(reports.flatMap((ofWorker) => [...ofWorker])));
     await workers.command("open");
     const descriptions = await workers.command("describe");
     requireAgreement(deployment, ownValues, descriptions);
+    watch.keep();
     data?.recordLogs();
     await workers.command("start");
   } catch (error) {
@@ -108,22 +110,6 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   void workers.failed.then(options.onFailure);
   if (!settings.mayExitWhenIdle) workers.hold();
   return servers;
-}
-
-/**
- * The application has its own copy of each constant. After `LIMITS.perUser = 5` there, the workers would still use the
- * old value, so that copy is frozen and compared too.
- */
-function freezeOwnCopy(constant: ModuleConstant): readonly StartingValue[] {
-  const isBound = hasIdentity(constant.value) && ambient.modules?.scopes.has(constant.value) === true;
-  if (isBound || constant.beside !== undefined) {
-    freezeConstants([constant]);
-    return digestsOfConstant(constant, findConstant(constant).value);
-  }
-  const names = constant.name.split(".").slice(1);
-  const value = names.reduce((owner, name): unknown => Reflect.get(owner as object, name), constant.value);
-  freezeExported(constant, value);
-  return digestsOfConstant(constant, value);
 }
 
 function requireAgreement(

@@ -3,6 +3,7 @@ import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timer
 import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import type { PortCalls } from "../host/interfaces/asyncPart.ts";
 import { serverInstances } from "../system/membership.ts";
+import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { Message } from "../wire/message.ts";
 import { requireStack } from "../wire/requireStack.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
@@ -30,6 +31,7 @@ export class ThreadServers implements Servers {
   readonly #workers: Workers;
   readonly #backlogs: Backlogs;
   readonly #causes: CauseTable | undefined;
+  readonly #watch: ChangeWatch;
   readonly #links: ThreadLinks;
   readonly #ports: PortCalls | undefined;
   /** The messages that wait for room, in their order. */
@@ -40,13 +42,20 @@ export class ThreadServers implements Servers {
   /** `watched` means that the workers may have had work since they last prepared for the end of the process. */
   #exit: "prepared" | "watched" | "stopped" = "prepared";
 
-  constructor(options: ServersOptions, workers: Workers, backlogs: Backlogs, causes: CauseTable | undefined) {
+  constructor(
+    options: ServersOptions,
+    workers: Workers,
+    backlogs: Backlogs,
+    causes: CauseTable | undefined,
+    watch: ChangeWatch,
+  ) {
     const { deployment, parts, log } = options;
     const thread = workers.ports.length - 1;
     this.#options = options;
     this.#workers = workers;
     this.#backlogs = backlogs;
     this.#causes = causes;
+    this.#watch = watch;
     const instances = serverInstances(deployment);
     this.#ports = parts.async?.openPorts({ deployment, instances, log, send: (reply) => this.#append(reply) });
     this.#links = new ThreadLinks({
@@ -56,6 +65,7 @@ export class ThreadServers implements Servers {
       backlogs,
       causes,
       onBatch: (batch, bytes) => {
+        if (this.#failAfterChange()) return;
         this.#receive(takeMessages(batch));
         // The clients handle the messages in the next turn, and the workers may send more once they have.
         nextTurn(() => backlogs.discharge(thread, bytes));
@@ -180,7 +190,15 @@ export class ThreadServers implements Servers {
     });
   }
 
+  /** Ends the threads if the application has changed a class or a constant, and returns whether it has. */
+  #failAfterChange(): boolean {
+    const change = this.#watch.look();
+    if (change !== undefined) this.#workers.fail(change.message);
+    return change !== undefined;
+  }
+
   #flush(): void {
+    if (this.#links.unflushedBytes > 0 && this.#failAfterChange()) return;
     if (this.#links.flush() === 0 || !this.#backlogs.isOverloaded) return;
     this.#recheck ??= setInterval(() => this.#admitWithheld(), RECHECK_MILLISECONDS).unref();
   }

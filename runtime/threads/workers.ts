@@ -22,6 +22,8 @@ export class Workers {
   readonly ports: readonly (MessagePort | undefined)[];
   /** Resolves when a worker has failed, and all have ended. */
   readonly failed: Promise<Error>;
+  /** Ends all workers, and then resolves {@link failed}. */
+  readonly fail: (reason: string, cause?: unknown) => void;
   readonly #workers: readonly { readonly worker: Worker; readonly waiting: Done[]; readonly activity: Activity }[];
   readonly #watch: NodeJS.Timeout;
   #ending: Promise<unknown> | undefined;
@@ -31,9 +33,9 @@ export class Workers {
     const mesh = connectAll(count + 1);
     let onFailed: (failure: Promise<Error>) => void;
     this.failed = new Promise((resolve) => (onFailed = resolve));
-    const fail = (reason: string, cause?: unknown): void => {
+    this.fail = (reason, cause) => {
       if (this.#ending !== undefined) return;
-      const error = new Error(`${shared.system.name} has stopped, because a thread ${reason}`, { cause });
+      const error = new Error(`${shared.system.name} has stopped, because ${reason}`, { cause });
       onFailed(this.terminate().then(() => error));
     };
     this.ports = mesh[count] ?? [];
@@ -47,8 +49,8 @@ export class Workers {
         if (report.kind === "method") activity.learn(report.method);
         if (report.kind === "done") waiting.shift()?.(report.answer);
       });
-      worker.on("error", (error: unknown) => fail(`failed: ${describeError(error).message}`, error));
-      worker.on("exit", (code) => fail(`exited with the code ${String(code)}.`));
+      worker.on("error", (error: unknown) => this.fail(`a thread failed: ${describeError(error).message}`, error));
+      worker.on("exit", (code) => this.fail(`a thread exited with the code ${String(code)}.`));
       worker.unref();
       return { worker, waiting, activity };
     });

@@ -1,6 +1,6 @@
 /** Loads an accepted fixture as a process does, to see what becomes of a change to its constants. */
-import { freezeConstants } from "../../runtime/state/constants/freezeConstants.ts";
-import { freezeRoles } from "../../runtime/state/constants/freezeRoles.ts";
+import { guardCode } from "../../runtime/state/constants/guardCode.ts";
+import type { ThreadOwner } from "../../runtime/state/owner.ts";
 import { rolesToFreeze } from "../../runtime/system/layOut.ts";
 import type { RewrittenSystem } from "../../runtime/system/system.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
@@ -10,8 +10,8 @@ type Sources = Pick<Fixture, "name" | "files">;
 
 interface LoadedProtocol {
   readonly modules: ModulesInMemory;
-  /** Does to the constants and the roles what the start of the rewritten system does. */
-  readonly start: () => void;
+  /** Does to the constants and the roles what the start of the rewritten system does. Returns the check of a turn. */
+  readonly start: (owner?: ThreadOwner) => () => void;
 }
 
 export function loadProtocol(
@@ -21,10 +21,13 @@ export function loadProtocol(
   expect(errors).toEqual([]);
   const emitted = files.map(({ path, text }) => [path, text] as const);
   const modules = new ModulesInMemory([...Object.entries(fixture.files), ...emitted]);
-  const start = (): void => {
+  const start: LoadedProtocol["start"] = (owner = "process") => {
     const rewritten = modules.loadDefault("rewritten/index.ts") as RewrittenSystem;
-    freezeConstants(rewritten.constants ?? []);
-    freezeRoles(rolesToFreeze(rewritten));
+    const watch = guardCode({ constants: rewritten.constants ?? [], frozenRoles: rolesToFreeze(rewritten) }, owner);
+    return () => {
+      const change = watch?.look();
+      if (change !== undefined) throw change;
+    };
   };
   return { modules, start };
 }

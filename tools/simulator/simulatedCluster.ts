@@ -10,6 +10,7 @@ import {
   type OwnershipError,
   resumptionOf,
   isChannelControl,
+  takeThread,
 } from "../../runtime/index.ts";
 import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
 import { permutableOrders } from "./keyOrders.ts";
@@ -118,6 +119,7 @@ export class SimulatedCluster<Owner> {
   readonly #countedBefore = { held: 0, parked: 0, predicted: 0, unpredicted: 0 };
 
   constructor(deployment: Deployment, instances: readonly DeployedInstance[], options: SimulatedClusterOptions = {}) {
+    takeThread("process");
     this.#deployment = deployment;
     this.#interceptor = options.interceptor ?? PASS_THROUGH;
     this.#inputs = new SimulatedInputs(options.choose, () => this.#recorder.lastCell);

@@ -15,6 +15,7 @@ import type { RawRecord } from "../../state/properties.ts";
 import { dataEntries, reachesMutable } from "../../state/walkReferences.ts";
 import { isHidden } from "../../state/hiddenProperties.ts";
 import { defineAccessor } from "./deletableProperties.ts";
+import { isAlterable, isFixed } from "../../state/fixedObjects.ts";
 
 interface Anchor {
   readonly raw: RawRecord;
@@ -58,7 +59,7 @@ export function isConsole(value: object): boolean {
 function canAnchor(value: object): boolean {
   const isAnchored = anchors.has(value) || originals.has(value);
   if (isAnchored || isConsole(value)) return false;
-  return Object.isExtensible(value) && rawOf(value) === undefined;
+  return isAlterable(value) && rawOf(value) === undefined;
 }
 
 /** Anchors an instance, and returns the copy that must replace it in the state. */
@@ -130,7 +131,7 @@ export function anchorInitial(slots: readonly { readonly name: string; value: un
       : dataEntries(holder);
     for (const [key, value] of entries) {
       const raw = take(value, holder, key);
-      if (raw === value || Object.isFrozen(holder)) continue;
+      if (raw === value || isFixed(holder)) continue;
       if (isMap(holder)) holder.set(key, raw);
       else Reflect.set(holder, String(key), raw);
     }

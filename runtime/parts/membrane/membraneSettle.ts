@@ -5,6 +5,7 @@ import { isMap, isSet, VIEWED, isObject } from "../../wire/codec/plainData.ts";
 import { isEntry } from "../../state/isolatedEntries.ts";
 import { keyOf } from "../../state/membraneViews.ts";
 import { stateKeys } from "../../state/hiddenProperties.ts";
+import { isFixed } from "../../state/fixedObjects.ts";
 
 /** The subset of `StateTracker` that {@link settle} needs. */
 export interface Settler {
@@ -37,7 +38,7 @@ const FEW_ENTRIES = 128;
 
 /** Returns the number of entries that it has inspected. */
 function settleOne(container: object, state: Settler, pending: object[]): number {
-  if (ArrayBuffer.isView(container) || Object.isFrozen(container)) return 0;
+  if (ArrayBuffer.isView(container) || isFixed(container)) return 0;
   // A cycle may have led to the instance, and anchored it, since it was stored.
   if (VIEWED in container || isBound(container) || isEntry(container)) return 0;
   if (isMap(container)) {

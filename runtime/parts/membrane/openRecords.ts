@@ -4,9 +4,10 @@
  */
 import { isImmutable, rawOf } from "../../state/membraneViews.ts";
 import { CANNOT_FREEZE, hasNameList, Overwritten, restoreRecord, Restructured } from "./trackedRecord.ts";
-import type { RawRecord } from "../../state/properties.ts";
+import { define, type RawRecord } from "../../state/properties.ts";
 import { isCollection, isObject } from "../../wire/codec/plainData.ts";
 import type { ViewTracker } from "../../state/membrane.ts";
+import { isAlterable } from "../../state/fixedObjects.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
 const MAX_PROPERTIES = 16;
@@ -31,7 +32,7 @@ export class OpenRecords {
    * collection has a permanent view, which replaces it in the record until the record is closed.
    */
   open(record: RawRecord, tracker: ViewTracker): boolean {
-    if (this.#large?.has(record) === true || hasNameList(record) || !Object.isExtensible(record)) return false;
+    if (this.#large?.has(record) === true || hasNameList(record) || !isAlterable(record)) return false;
     const content: unknown[] = [];
     let holdsCollections = false;
     for (const name in record) {
@@ -64,6 +65,7 @@ export class OpenRecords {
       const record = this.#records[index] as RawRecord;
       const content = this.#contents[index] ?? [];
       if (!Object.isExtensible(record)) throw new TypeError(CANNOT_FREEZE);
+      keepPrototype(record);
       if (hasNames(record, content)) closeRecord(record, content, tracker);
       else closeRestructured(record, content, tracker);
     }
@@ -78,6 +80,7 @@ export class OpenRecords {
   restore(): void {
     for (const [index, record] of this.#records.entries()) {
       const content = this.#contents[index] ?? [];
+      keepPrototype(record);
       if (Object.isExtensible(record)) restoreRecord(record, content);
       else if (!holds(record, content))
         throw new Error(`${CANNOT_FREEZE} A failed activation modified it before freezing it.`);
@@ -96,6 +99,13 @@ export class OpenRecords {
       this.#contents.pop();
     }
   }
+}
+
+/** In the application's thread, `record["__proto__"] = value` has set the prototype, which the log would miss. */
+function keepPrototype(record: RawRecord): void {
+  const value: unknown = Object.getPrototypeOf(record);
+  if (value !== Object.prototype && Reflect.setPrototypeOf(record, Object.prototype))
+    define(record, "__proto__", value);
 }
 
 /** Exchanges a container and its view. */

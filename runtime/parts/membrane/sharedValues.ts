@@ -20,6 +20,7 @@ import {
   type WeakContainer,
 } from "../async/holders.ts";
 import { isCollection } from "../../wire/codec/plainData.ts";
+import { isFixed } from "../../state/fixedObjects.ts";
 
 /** The part of `HeldState` that shared values need. */
 export interface ValueExposer {
@@ -146,13 +147,13 @@ export class SharedValues {
    * @param current The frozen containers that have passed this test.
    */
   #needsView(root: object, current: Set<object>): boolean {
-    if (!Object.isFrozen(root) || current.has(root)) return false;
+    if (!isFixed(root) || current.has(root)) return false;
     const found = new Set([root]);
     for (const container of found) {
       for (const child of [...childrenOf(container)].filter(isContainer)) {
         if (this.exposer.isState(child)) {
           if (this.exposer.expose(child) !== child) return true;
-        } else if (Object.isFrozen(child) && !current.has(child)) found.add(child);
+        } else if (isFixed(child) && !current.has(child)) found.add(child);
       }
     }
     for (const container of found) current.add(container);

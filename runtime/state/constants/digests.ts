@@ -8,7 +8,7 @@
 import { createHash, KeyObject } from "node:crypto";
 import { isDate } from "../../wire/codec/dates.ts";
 import { kindOf } from "../../wire/codec/plainData.ts";
-import { hasIdentity } from "./moduleConstant.ts";
+import { findConstant, hasIdentity, mayChange, nameIn, type ModuleConstant } from "./moduleConstant.ts";
 
 /** A digest of an argument, a constant, a field or a part. It may reveal a weak secret, so only siblings get it. */
 export interface StartingValue {
@@ -41,6 +41,15 @@ export function digestsOf(
     ...properties.map(([key, part]) => ({ name: nameOf([key]), digest: digestOf(part, [key], isExempt) })),
     { name: nameOf([]), digest: digestOf(value, [], isExempt) },
   ];
+}
+
+export function digestsOfConstant(constant: ModuleConstant, value: unknown): readonly StartingValue[] {
+  const nameOf = (path: readonly string[]): string => nameIn(constant, path);
+  return digestsOf(value, nameOf, (_, path) => mayChange(constant, path));
+}
+
+export function digestsOfConstants(constants: readonly ModuleConstant[]): readonly StartingValue[] {
+  return constants.flatMap((constant) => digestsOfConstant(constant, findConstant(constant).value));
 }
 
 export function digestOf(root: unknown, start: readonly string[] = [], isExempt: IsExempt = () => false): string {

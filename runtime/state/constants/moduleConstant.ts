@@ -74,7 +74,7 @@ export function requireSeparateModules(constants: readonly ModuleConstant[]): vo
 
 function withoutLoader({ name, file }: ModuleConstant): Error {
   return new Error(
-    `The rewrite must freeze ${name}, but ${file} was loaded without Riven's loader. Start the program with ` +
+    `The rewrite relies on ${name}, but ${file} was loaded without Riven's loader. Start the program with ` +
       "node --import riven/register, or load it through the riven command or riven/transformer. A bundler needs " +
       "riven/unplugin, and an installed package must list riven among its peerDependencies.",
   );
@@ -85,6 +85,11 @@ export function mayChange({ except = [], onlyMethods }: ModuleConstant, path: re
   if (onlyMethods === true && path.length > 0 && path[0] !== "prototype") return true;
   const matches = (step: string, index: number): boolean => step === ANY_KEY || step === path[index];
   return except.some((steps) => steps.length === path.length && steps.every(matches));
+}
+
+/** For example `LIMITS.perUser of quota/protocol.ts`. */
+export function nameIn({ name, file }: ModuleConstant, path: readonly string[]): string {
+  return `${[name, ...path].join(".")} of ${file}`;
 }
 
 export function hasIdentity(value: unknown): value is object {

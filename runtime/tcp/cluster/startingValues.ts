@@ -3,8 +3,8 @@
  * module by itself, and with `instances(Server, 1, process.env.SECRET ?? randomUUID())` each would sign with a secret
  * of its own.
  */
-import { digestsOf, type IsExempt, type StartingValue } from "../../state/constants/digests.ts";
-import { findConstant, hasIdentity, mayChange, type ModuleConstant } from "../../state/constants/moduleConstant.ts";
+import { digestsOf, digestsOfConstants, type IsExempt, type StartingValue } from "../../state/constants/digests.ts";
+import { hasIdentity } from "../../state/constants/moduleConstant.ts";
 import { roleSchemaOf } from "../../wire/schema/roleSchema.ts";
 import { isCopyable } from "../../system/isCopyable.ts";
 import type { DeployedRole, Deployment } from "../../system/deployment.ts";
@@ -15,15 +15,6 @@ import { isOfClass } from "../../wire/codec/plainData.ts";
 /** The process must have constructed each component of the node, as `nodeShapeOf` does. */
 export function startingValuesOf(deployment: Deployment, node: DeployedNode): readonly StartingValue[] {
   return [...argumentsOf(deployment, node), ...digestsOfConstants(deployment.constants), ...initialStateOf(node)];
-}
-
-export function digestsOfConstants(constants: Deployment["constants"]): readonly StartingValue[] {
-  return constants.flatMap((constant) => digestsOfConstant(constant, findConstant(constant).value));
-}
-
-export function digestsOfConstant(constant: ModuleConstant, value: unknown): readonly StartingValue[] {
-  const nameOf = (path: readonly string[]): string => `${[constant.name, ...path].join(".")} of ${constant.file}`;
-  return digestsOf(value, nameOf, (_, path) => mayChange(constant, path));
 }
 
 function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonly StartingValue[] {

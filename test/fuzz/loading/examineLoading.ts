@@ -1,5 +1,6 @@
 /** Compares what the compiler concludes about initialisation with processes that V8 runs. */
-import { freezeConstants } from "../../../runtime/state/constants/freezeConstants.ts";
+import type { ChangeWatch } from "../../../runtime/state/constants/changeWatch.ts";
+import { guardCode } from "../../../runtime/state/constants/guardCode.ts";
 import type { ModuleConstant } from "../../../runtime/state/constants/moduleConstant.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
@@ -42,14 +43,13 @@ const CONSTANTS = "rewritten/constants.ts";
 const NOT_STARTED = "(not started)";
 
 /**
- * Freezes the listed constants, as a rewritten system does, and tests whether they were unchanged. The compiler leaves a
+ * Freezes the listed constants, as a rewritten system does, and returns false if they had changed. The compiler leaves a
  * write such as `for (const row of ROWS) row.n += 1` in an exported function to this check.
  */
-function canStart(modules: ModulesInMemory): boolean {
+function start(modules: ModulesInMemory): ChangeWatch | undefined | false {
   const { constants } = modules.load(CONSTANTS) as { readonly constants: readonly ModuleConstant[] };
   try {
-    freezeConstants(constants);
-    return true;
+    return guardCode({ constants, frozenRoles: [] }, "process");
   } catch (error) {
     if (String(error).includes("has changed since its module was loaded")) return false;
     throw error;
@@ -80,11 +80,12 @@ function replyOf(files: Files, path: string, { seed, before = [], after = [], ac
     for (const other of before) loadForApplication(other);
     modules.load(path);
     for (const other of after) loadForApplication(other);
-    if (acts && CONSTANTS in files && !canStart(modules)) return NOT_STARTED;
+    const watch = acts && CONSTANTS in files ? start(modules) : undefined;
+    if (watch === false) return NOT_STARTED;
     const [, Class] = Object.entries(modules.load(path)).find(([name]) => name.startsWith("Server")) ?? [];
     let reply: string | undefined;
     const server = construct(Class as new () => Server);
-    if (server === undefined) return NOT_STARTED;
+    if (server === undefined || watch?.look() !== undefined) return NOT_STARTED;
     // A handler may draw, as in `const next = () => Math.random()`. The host supplies those values, not the process.
     draws = new Random(0);
     server.hit({ user: "a", other: "b" }, { reply: ({ v }) => (reply = v) });

@@ -1,10 +1,14 @@
 import { transformSync } from "esbuild";
 import { ts } from "ts-morph";
-import { freezeConstants } from "../../../runtime/state/constants/freezeConstants.ts";
+import { guardCode } from "../../../runtime/state/constants/guardCode.ts";
 import type { ModuleConstant } from "../../../runtime/state/constants/moduleConstant.ts";
 import { bindModule } from "../../../plugin/loader/bindModule.ts";
 
 const SOURCE = "const SIZES = [1]; export const LIMITS = { max: 1 }; export const sizes = () => SIZES;";
+
+function freezeConstants(constants: readonly ModuleConstant[]): void {
+  guardCode({ constants, frozenRoles: [] }, "process");
+}
 
 /** Unlike `node:vm`, `Function` runs code in Jest's sandbox, where the runtime looks for the record. */
 function evaluate(expression: string): unknown {

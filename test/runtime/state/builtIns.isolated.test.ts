@@ -1,6 +1,9 @@
 /** A key that a client chooses must not reach an object that activations share. */
+import { takeThread } from "../../../runtime/state/owner.ts";
 import { fault } from "../../support/fault.ts";
 import { Stage, type Probe } from "../host/probe.ts";
+
+takeThread("process");
 
 type Tree = { [key: string]: Tree };
 

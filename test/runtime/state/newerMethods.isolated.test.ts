@@ -134,9 +134,9 @@ it.each(STATES)("an unknown method throws in %s state", (_, durable) => {
 
 it("neither a newer nor an unknown method changes a received collection or a constant", async () => {
   const { frozenMap, frozenSet } = await import("../../../runtime/wire/codec/frozenCollections.ts");
-  const { freezeExported } = await import("../../../runtime/state/constants/freezeConstants.ts");
+  const { freeze } = await import("../../../runtime/state/constants/freeze.ts");
   const constants = { map: new Map(), set: new Set() };
-  freezeExported({ name: "TABLE", file: "table.ts" }, constants);
+  for (const object of Object.values(constants)) freeze({ object, onlyMethods: false, nameOf: () => "TABLE" });
   for (const { map, set } of [constants, { map: frozenMap([]), set: frozenSet([]) }]) {
     for (const [, entryOf] of UPSERTS) expect(() => entryOf(map, "a")).toThrow(/frozen|must not be changed/);
     for (const collection of [map, set])

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Role } from "riven";
 import { NotSent, OutcomeUnknown, service, stop, stopped, type RunningService } from "riven/runtime";
-import { Bank, LIMITS, Overdrawn, Tickets } from "./bank/services.ts";
+import { Bank, Overdrawn, Tickets } from "./bank/services.ts";
 
 const ACCOUNTS = Array.from({ length: 12 }, (_, n) => `account-${String(n)}`);
 const SETTINGS = { secret: Buffer.from("secret") };
@@ -109,7 +109,6 @@ describe("a service on threads", () => {
     expect(await failureOf(bank.refuse("ada"))).toMatchObject({ cause: { name: "RangeError", message: "by policy" } });
     await expect(bank.deposit(7 as never)).rejects.toThrow(NotSent);
     await expect(bank.audit()).rejects.toThrow("put @Ask() on that method of Bank");
-    expect(() => (LIMITS.overdraft = 100)).toThrow(TypeError);
   });
 
   it("says that stopping has cancelled a timeout", async () => {

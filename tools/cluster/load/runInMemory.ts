@@ -15,6 +15,7 @@ import {
   usageOf,
   MessageList,
   directTransport,
+  takeThread,
 } from "../../../runtime/index.ts";
 import { HeldSignals } from "../heldSignals.ts";
 import { measureProcess, summariseRun, type Load, type RunResult } from "./runResult.ts";
@@ -72,6 +73,7 @@ export function logToStandardError(line: string): void {
  * @throws Error when the deployment does not match the system or the stored data, or a class cannot be constructed.
  */
 export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
+  takeThread("process");
   const clients = options.clients ?? RUN_DEFAULTS.clients;
   const layout = { rewritten: system.rewritten, ...options, clients };
   requireCurrent(layout.rewritten);

@@ -14,6 +14,7 @@ import {
   standBy,
   startNode,
   type StartNodeOptions,
+  takeThread,
 } from "../../../runtime/index.ts";
 import { serveVolume } from "../data/remoteVolume.ts";
 import { holdDirectory } from "../data/volume.ts";
@@ -46,6 +47,7 @@ interface Context extends ServeOptions {
  * @throws Error when the process cannot start.
  */
 export async function serve(options: ServeOptions, interrupted: Promise<void>): Promise<Result> {
+  takeThread("process");
   const { cluster, log = jsonLog({ process: options.process }) } = options;
   const context = { ...options, log, ended: interrupted.then((): Phase => ({ kind: "ended", failed: false })) };
   let phase: Phase = { kind: "serving", cluster };

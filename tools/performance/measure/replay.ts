@@ -16,6 +16,7 @@ import {
   TcpTransport,
   type TcpTransportOptions,
   ALL_PARTS,
+  takeThread,
 } from "../../../runtime/index.ts";
 import { sum } from "../../collections.ts";
 import type { Replay, ReplayOptions } from "./measurements.ts";
@@ -60,6 +61,7 @@ class Diverged extends Error {}
 
 /** Plays the recording, each time from an empty state, until the code is warm and enough time has been measured. */
 export async function replay(deployment: Deployment, options: ReplayOptions, partners: Partners): Promise<Replay> {
+  takeThread("process");
   const script = readScript(options.file);
   const warm = cpuTime() + options.warmUpSeconds * 1e6;
   const windows: Window[] = [];

@@ -1,5 +1,11 @@
 /** One instance on its real host, with a virtual clock and a log that syncs at the end of each turn. */
-import { ComponentHost, type DeployedInstance, type Deployment, type Message } from "../../../runtime/index.ts";
+import {
+  ComponentHost,
+  type DeployedInstance,
+  type Deployment,
+  type Message,
+  takeThread,
+} from "../../../runtime/index.ts";
 import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
 import { observedParts } from "../../simulator/observe/observedParts.ts";
 import { seededInputs } from "./seededInputs.ts";
@@ -47,6 +53,7 @@ export class Station {
   readonly #deferred: Input[] = [];
 
   constructor(deployment: Deployment, instance: DeployedInstance, surroundings: Surroundings) {
+    takeThread("process");
     const { emit, onProblem, observer } = surroundings;
     this.#surroundings = surroundings;
     this.host = new ComponentHost({

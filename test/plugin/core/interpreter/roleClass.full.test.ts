@@ -62,7 +62,9 @@ it.each([
 ])("leaves it to the runtime to stop a constructor that changes `%s`", (prototype) => {
   const files = filesOf(constructing(`(${prototype} as { of: unknown }).of = () => "all";`));
   const { modules, start } = loadProtocol({ name: "service", files });
-  start();
+  const check = start();
   const { ServiceMain } = modules.load("rewritten/service.main.ts") as { readonly ServiceMain: new () => object };
-  expect(() => new ServiceMain()).toThrow("Keys.prototype of rewritten/service.main.ts is frozen");
+  expect(() => [new ServiceMain(), check()]).toThrow(
+    /Keys.prototype\S* of rewritten\/service.main.ts (is frozen|has changed)/,
+  );
 });

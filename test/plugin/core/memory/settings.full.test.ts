@@ -1,6 +1,5 @@
-import { findDifference, type StartingValue } from "../../../../runtime/state/constants/digests.ts";
+import { digestsOfConstants, findDifference, type StartingValue } from "../../../../runtime/state/constants/digests.ts";
 import type { RewrittenSystem } from "../../../../runtime/system/system.ts";
-import { digestsOfConstants } from "../../../../runtime/tcp/cluster/startingValues.ts";
 import { checkFixture } from "../../../support/fixtures.ts";
 import { codesOf, serverFixture } from "../../../support/serverFixture.ts";
 import { loadProtocol } from "../../../support/startedProtocol.ts";

@@ -1,4 +1,4 @@
-/** Real processes freeze their constants, and compare their arguments. */
+/** Real processes guard their constants, and compare their arguments. */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -28,10 +28,13 @@ const FILES = {
     import { Client, LIMITS, Tariff, Till } from "./p/protocol.ts";
     import rewritten from "./p/rewritten/index.ts";
     const running = await start({ system: system({ name: "p", roles: [instances(Till, ["till"], "s")] }), rewritten });
-    try { LIMITS.perUser = 0; } catch (error) { console.log(String(error)); }
-    try { Tariff.prototype.fee = () => 0; } catch (error) { console.log(String(error)); }
-    console.log(await running.connect(Client).ask(Till, "till", "pay", { account: "a", cents: 500 }));
-    await running.stop();`,
+    const client = running.connect(Client);
+    const pay = () => client.ask(Till, "till", "pay", { account: "a", cents: 500 });
+    console.log(await pay());
+    process.on("uncaughtException", (error) => { console.log(String(error)); process.exit(); });
+    if (process.argv[2] === "constant") LIMITS.perUser = 0;
+    else Tariff.prototype.fee = () => 0;
+    console.log(await pay());`,
 };
 
 mkdirSync(join(repository, "test/.tmp"), { recursive: true });
@@ -56,12 +59,11 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("names the declarations that the application changes, and answers as before", () => {
-  expect(node(join(folder, "app.mts")).trim().split("\n")).toEqual([
-    expect.stringMatching(/^TypeError: LIMITS of .* is frozen/),
-    expect.stringMatching(/^TypeError: Tariff.prototype of .* is frozen/),
-    "s,10,5",
-  ]);
+it.each([
+  ["constant", /^Error: LIMITS.perUser of .* has changed since the start/],
+  ["method", /^Error: Tariff.prototype.fee of .* has changed since the start/],
+])("answers nothing after the application has changed a %s, and names it", (change, error) => {
+  expect(node(join(folder, "app.mts"), change).trim().split("\n")).toEqual(["s,10,5", expect.stringMatching(error)]);
 });
 
 it("refuses to start a bundle that was built without the plugin", () => {

@@ -1,5 +1,5 @@
 /** The compiler, the loader and the runtime together keep the constants of a rewritten protocol from changing. */
-import { freezeConstants } from "../../../../runtime/state/constants/freezeConstants.ts";
+import { partsOfConstant } from "../../../../runtime/state/constants/constantParts.ts";
 import { checkFixture, removeScratchFolder, type Fixture } from "../../../support/fixtures.ts";
 import { expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 import { loadProtocol, STOPPED } from "../../../support/startedProtocol.ts";
@@ -67,9 +67,15 @@ it.each([
   early.modules.load("app.js");
   expect(early.start).toThrow(new RegExp(`^${path}\\S* of \\S*settings.ts has changed`));
 
-  const late = loadProtocol(fixture, checked);
-  late.start();
-  expect(() => late.modules.load("app.js")).toThrow(STOPPED);
+  const own = loadProtocol(fixture, checked);
+  const checkOwn = own.start();
+  expect(() => [own.modules.load("app.js"), checkOwn()]).toThrow(STOPPED);
+
+  const shared = loadProtocol(fixture, checked);
+  const check = shared.start("application");
+  check();
+  shared.modules.load("app.js");
+  expect(check).toThrow(new RegExp(`^${path}\\S* of \\S*settings.ts has changed since the start`));
 });
 
 it("names the declaration in the error for a write", () => {
@@ -111,8 +117,8 @@ it.each([
   ],
 ])("leaves %s free to change", (_, settings, result, change) => {
   const { modules, start } = loadProtocol(project(settings, result, change));
-  start();
-  expect(() => modules.load("app.js")).not.toThrow();
+  const check = start();
+  expect(() => [modules.load("app.js"), check()]).not.toThrow();
 });
 
 it.each([
@@ -165,7 +171,7 @@ it.each([
 });
 
 it("refuses a module that the loader has not seen", () => {
-  expect(() => freezeConstants([{ name: "LIMITS", file: "limits.ts", value: { max: 1 } }])).toThrow(
+  expect(() => partsOfConstant({ name: "LIMITS", file: "limits.ts", value: { max: 1 } })).toThrow(
     "limits.ts was loaded without Riven's loader",
   );
 });
@@ -177,7 +183,7 @@ it("freezes the copies that a component uses", () => {
   const head = 'import { ServerMain } from "./rewritten/server.main.ts"; const { limits, tariff } = new ServerMain();';
   const changes = { "a.js": `${head} limits.max = 0;`, "b.js": `${head} tariff.constructor.prototype.fee = () => 0;` };
   const { modules, start } = loadProtocol({ name, files: { ...files, ...changes } });
-  start();
+  const check = start();
   expect(() => modules.load("a.js")).toThrow("LIMITS of rewritten/server.main.ts is frozen");
-  expect(() => modules.load("b.js")).toThrow("Tariff.prototype of rewritten/server.main.ts is frozen");
+  expect(() => [modules.load("b.js"), check()]).toThrow(/^Tariff.prototype\S* of rewritten\/server.main.ts/);
 });

@@ -1,8 +1,7 @@
 /** The compiler and the runtime together keep a role's methods as the analysis has seen them. */
 import { Role } from "riven";
 import type { RoleClass } from "../../../../decorators/binding.ts";
-import { ancestorsOf } from "../../../../decorators/metadata.ts";
-import { freezeRoles } from "../../../../runtime/state/constants/freezeRoles.ts";
+import { partsOfRole } from "../../../../runtime/state/constants/roleParts.ts";
 import { rolesToFreeze } from "../../../../runtime/system/layOut.ts";
 import type { RewrittenSystem } from "../../../../runtime/system/system.ts";
 import { checkFixture, removeScratchFolder, type Fixture } from "../../../support/fixtures.ts";
@@ -66,8 +65,9 @@ it.each([
   expect(early.start).toThrow(`${path} has changed since its class was defined`);
 
   const late = loadProtocol(fixture, checked);
-  late.start();
-  expect(() => late.modules.load("app.js")).toThrow(STOPPED);
+  const check = late.start("application");
+  late.modules.load("app.js");
+  expect(check).toThrow(`${path} has changed since the start`);
 });
 
 it.each([
@@ -122,36 +122,24 @@ describe("a base class that the loader has not seen", () => {
   }
 
   it("is accepted as it was declared", () => {
-    expect(() => freezeRoles([{ role: roleOn(declareBase()) }])).not.toThrow();
+    expect(() => partsOfRole({ role: roleOn(declareBase()) })).not.toThrow();
   });
 
   it("is refused if a method was replaced before the role was defined", () => {
     const Base = declareBase();
     Object.assign(Base.prototype as object, { fee: () => 2 });
-    expect(() => freezeRoles([{ role: roleOn(Base) }])).toThrow("`fee` of the base class Base");
+    expect(() => partsOfRole({ role: roleOn(Base) })).toThrow("`fee` of the base class Base");
   });
 });
 
-it("lets instances and subclasses hide a method of a frozen role", () => {
+it("lets instances and subclasses hide a method of a running role", () => {
   const application = `class Stub extends Base {} Stub.prototype.fee = () => 2;
     const own = new Base(); own.fee = () => 3;
     export const fees = [new Base().fee(), new Stub().fee(), own.fee()];`;
   const { modules, start } = loadProtocol(project({ application }));
-  start();
+  const check = start();
   expect(modules.load("app.js")).toMatchObject({ fees: [1, 2, 3] });
-});
-
-it.each([
-  "Object.getOwnPropertyDescriptor(Base.prototype, name)",
-  "Reflect.getOwnPropertyDescriptor(Base.prototype, name)",
-  "Object.getOwnPropertyDescriptors(Base.prototype)[name]",
-])("lets a helper that reads %s bind the methods of a frozen class", (descriptor) => {
-  const application = `const own = new Base();
-    for (const name of ["fee", "limit"]) if (typeof ${descriptor}.value === "function") own[name] = own[name].bind(own);
-    export const bound = Object.keys(own);`;
-  const { modules, start } = loadProtocol(project({ application }));
-  start();
-  expect(modules.load("app.js")).toMatchObject({ bound: ["fee"] });
+  check();
 });
 
 describe("a service whose base class is not in the project", () => {
@@ -164,7 +152,7 @@ describe("a service whose base class is not in the project", () => {
     [`const Typed = Writable as new () => object; ${SERVICE} extends Typed`, ["Quotes"]],
     [`export class Base extends Writable {} ${SERVICE} extends Base`, ["Quotes", "Base"]],
     [`export class Base extends EventEmitter {} ${MIXIN} ${SERVICE} extends named(Base)`, ["Quotes", "Named", "Base"]],
-  ])("has only the project's classes frozen: %s", (heading, expected) => {
+  ])("has only the project's classes compared: %s", (heading, expected) => {
     const protocol = `import { EventEmitter } from "node:events";
       import { Writable } from "node:stream";
       import { Ask, pure, Service } from "riven";
@@ -173,10 +161,8 @@ describe("a service whose base class is not in the project", () => {
     const files = { "protocol.ts": protocol, "stream.d.ts": 'declare module "node:stream" { class Writable {} }' };
     const { modules } = loadProtocol({ name: "foreign-base", files });
     const roles = rolesToFreeze(modules.loadDefault("rewritten/service.ts") as RewrittenSystem);
-    freezeRoles(roles);
-    const ancestors = roles.flatMap(({ role }) => ancestorsOf(role));
-    const frozen = ancestors.filter(({ prototype }) => !Object.isExtensible(prototype));
-    expect(frozen.map(({ prototype }) => prototype.constructor.name)).toEqual(expected);
+    const classes = roles.flatMap(partsOfRole).filter(({ object }) => typeof object === "function");
+    expect(classes.map(({ nameOf }) => nameOf([]))).toEqual(expected);
   });
 });
 
@@ -184,8 +170,8 @@ it("leaves alone an opaque role, on which no proof relies", () => {
   const below = `@Role() export class Audit { note(): number { return 1; } }
     Reflect.apply((target: typeof Audit) => { target.prototype.note = () => 2; }, null, [Audit]);`;
   const { modules, start } = loadProtocol(project({ below, application: "protocol.Audit.prototype.note = () => 3;" }));
-  start();
-  expect(() => modules.load("app.js")).not.toThrow();
+  const check = start();
+  expect(() => [modules.load("app.js"), check()]).not.toThrow();
 });
 
 it("does not exempt an opaque service, whose threads would run the old method", () => {
@@ -200,7 +186,7 @@ it("does not exempt an opaque service, whose threads would run the old method", 
   expect(modules.loadDefault("rewritten/index.ts")).toMatchObject({ unfrozenRoles: [Quotes] });
   Object.assign(Quotes.prototype as object, { get: () => 0 });
   const built = modules.loadDefault("rewritten/service.ts") as RewrittenSystem;
-  expect(() => freezeRoles(rolesToFreeze(built))).toThrow("Quotes.prototype.get has changed");
+  expect(() => rolesToFreeze(built).map(partsOfRole)).toThrow("Quotes.prototype.get has changed");
 });
 
 it("accepts unanalysed code below the role that only names its class", () => {

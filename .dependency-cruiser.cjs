@@ -155,8 +155,14 @@ module.exports = {
     forbid(
       "decorators-import-nothing",
       "The decorators stay inert and small. Their only dependency stores legacy decorator metadata.",
-      { path: "^decorators/" },
+      { path: "^decorators/", pathNot: "^decorators/manifest\\.ts$" },
       { pathNot: ["^decorators/", "^node_modules/reflect-metadata/"] },
+    ),
+    forbid(
+      "decorators-read-no-manifest",
+      "The compiler and the runtime share the manifest, which needs Node. The decorators also load in a browser.",
+      { path: "^decorators/" },
+      { path: "^decorators/manifest\\.ts$" },
     ),
     forbid(
       "runtime-stands-alone",

@@ -177,12 +177,16 @@ export interface ProtocolSchema {
   readonly sources?: BuiltSources | undefined;
 }
 
-/** The files from which a protocol was built. */
+/** Identifies a build, in code that `tsc` compiles without copying the manifest. Paths start at the project's root. */
 export interface BuiltSources {
-  /** Locates the generated module, in either module format. */
-  readonly stack: string | undefined;
-  /** By path from the project's root. */
-  readonly digests: { readonly [file: string]: string };
+  /** The version of Riven. */
+  readonly riven: string;
+  /** One of the sources, by which the root is recognised. */
+  readonly module: string;
+  /** The folder of the manifest. */
+  readonly folder: string;
+  /** The manifest's digest. */
+  readonly digest: string;
   /** True if the compiler has checked the files, so that the program can be deployed without them. */
   readonly mayBeAbsent?: boolean;
 }

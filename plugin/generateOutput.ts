@@ -7,6 +7,7 @@ import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
+import { emitManifest, identifyInputs } from "./emit/emitManifest.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
 import { packageImports } from "./emit/packageImports.ts";
 import { defaultEnding } from "./emit/text/specifiers.ts";
@@ -55,6 +56,7 @@ function emit(
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
   const ending = defaultEnding(open.program.getCompilerOptions(), open.plan, open.folder);
   const viaPackage = packageImports(open, folder);
+  const inputs = identifyInputs(open, protocol, folder);
   try {
     let files = timed("emitComponents", () =>
       emitComponents(open, protocol, rewrite, {
@@ -62,6 +64,7 @@ function emit(
         ending,
         viaPackage,
         schema,
+        builtFrom: inputs?.sources,
         messages: digestMessageTypes(schema),
         checksOwnership: options.forceUnsafe !== true,
         isProven: !isForced(options),
@@ -79,7 +82,11 @@ function emit(
       errors = check();
     }
     const reported = options.allowsMissingPackage === true && errors.some(isMissingPackage) ? [] : errors;
-    return { files: errors.length === 0 ? files : [], diagnostics: describeEmittedErrors(open, reported) };
+    const manifest = inputs === undefined ? [] : [emitManifest(inputs, files)];
+    return {
+      files: errors.length === 0 ? [...files, ...manifest] : [],
+      diagnostics: describeEmittedErrors(open, reported),
+    };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
     return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };

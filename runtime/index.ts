@@ -28,7 +28,6 @@ export {
   type Program,
   serverInstances,
 } from "./system/membership.ts";
-export { requireCurrent } from "./system/requireCurrent.ts";
 export { findAgeProblem, nextGeneration } from "./tcp/cluster/history.ts";
 export { mergePayloads } from "./parts/coordination/barriers/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./parts/durable/durability/dataDirectory.ts";

@@ -4,8 +4,13 @@ import { root, run, TSC } from "./lib/commands.mjs";
 
 const dist = resolve(process.argv[2] ?? join(root, "dist"));
 
+/** Leaves the argument of `import()` as it is written. */
+const UNREWRITTEN =
+  "--ignoreConfig --noCheck --module nodenext --target es2022 --sourceMap --inlineSources --rootDir .";
+
 process.exitCode = run([
   [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
+  [TSC, ...UNREWRITTEN.split(" "), "--outDir", dist, "runtime/threads/importUrl.ts"],
   ["scripts/buildCommonJs.mjs", dist],
   ["plugin/bundle/build.mjs", dist],
   ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],

@@ -1,16 +1,16 @@
 /** `npm run generate -- samples`: rebuilds the committed output and the picture of each sample, without verification. */
 import { copyFileSync, existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { compareEmitted, compile, hasService, PLAN_FILE, relativePath, writeEmitted } from "../plugin/internal.ts";
+import { MANIFEST_FILE } from "../decorators/manifest.ts";
+import { compareEmitted, compile, relativePath, writeEmitted } from "../plugin/internal.ts";
 import { builtPage } from "../tools/viz/builtPage.ts";
 import { computeLayout } from "../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../tools/viz/picture/describePicture.ts";
 
 const folders = ["samples", "bench", "test/faults", "test/fixtures/counter", "test/runtime/threads"].flatMap((parent) =>
   readdirSync(parent, { recursive: true, encoding: "utf8" })
-    .filter((path) => basename(path) === "rewritten")
-    .map((path) => join(parent, dirname(path)).replaceAll("\\", "/"))
-    .filter((folder) => existsSync(join(folder, PLAN_FILE)) || hasService(folder)),
+    .filter((path) => basename(path) === MANIFEST_FILE && basename(dirname(path)) === "rewritten")
+    .map((path) => join(parent, path, "../..").replaceAll("\\", "/")),
 );
 for (const folder of folders) {
   const name = folder.slice(folder.indexOf("/") + 1);

@@ -4,7 +4,6 @@ import { basename, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isError } from "../../plugin/diagnostics/index.ts";
 import { compileProject, openProject, PLAN_FILE } from "../../plugin/internal.ts";
-import { markCurrent } from "../../plugin/loader/markCurrent.ts";
 import type { RewrittenSystem } from "../../runtime/index.ts";
 import { defaultOf } from "../../tools/cluster/importedModule.ts";
 import type { Contender } from "../../tools/performance/bench/contenders.ts";
@@ -23,8 +22,7 @@ export async function buildSmallerPlan(folder: string, plan: SmallerPlan, origin
   const output = mkdtempSync(join(folder, ".rewritten-"));
   writeFileSync(join(output, ".gitignore"), "*\n");
   process.once("exit", () => rmSync(output, { recursive: true, force: true }));
-  // The digest of the plan would not match the plan on the disk.
-  for (const { path, text } of files) writeFileSync(join(output, basename(path)), markCurrent(text));
+  for (const { path, text } of files) writeFileSync(join(output, basename(path)), text);
   const rewrittenPath = join(output, "index.ts");
   const rewritten = defaultOf((await import(pathToFileURL(rewrittenPath).href)) as object) as RewrittenSystem;
   return { ...original, name: plan.name, partitions: 1, launch: { ...original.launch, rewritten, rewrittenPath } };

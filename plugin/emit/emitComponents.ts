@@ -1,4 +1,4 @@
-import type { ProtocolSchema } from "../../decorators/schema.ts";
+import type { BuiltSources, ProtocolSchema } from "../../decorators/schema.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { analyseProject } from "../frontend/read/analyseRoles.ts";
 import { isRewritten, withoutFronts, type Component, type Rewrite } from "../model/component.ts";
@@ -14,7 +14,6 @@ import { emitServices, hiddenFromApplication, unprotectedFromApplication } from 
 import { classesOf } from "../frontend/read/classesOf.ts";
 import { readServiceConstants } from "../frontend/schema/serviceConstants.ts";
 import { chooseInputClasses } from "./inputClasses.ts";
-import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
 import { assertClassIsHidden, assertKnownBases, assertSameFields } from "./component/ownClass.ts";
@@ -36,6 +35,7 @@ import { emitFront } from "./emitFront.ts";
  * @param options.checksOwnership If false, the routing table omits what each component may touch.
  * @param options.isProven False for a forced rewrite, whose components may differ from their role.
  * @param options.schema Written to `schema.ts` and exported from `index.ts`.
+ * @param options.builtFrom Written to `schema.ts`.
  * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
 export function emitComponents(
@@ -49,6 +49,7 @@ export function emitComponents(
     readonly checksOwnership?: boolean;
     readonly isProven?: boolean;
     readonly schema?: ProtocolSchema;
+    readonly builtFrom?: BuiltSources | undefined;
     readonly viaPackage?: ViaPackage;
   },
 ): readonly EmittedFile[] {
@@ -105,7 +106,6 @@ export function emitComponents(
     ...(options.schema === undefined ? [] : ["schema"]),
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
-  const digests = printSources(open, protocol, folder);
   const inputs = options.schema && chooseInputClasses(open, roleClasses, options.schema, sources);
   const hasServices = options.schema !== undefined && services.length > 0;
   const emitForServices = (): EmittedFile => {
@@ -121,7 +121,9 @@ export function emitComponents(
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
-    ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, digests, inputs?.loaded, context)]),
+    ...(options.schema === undefined
+      ? []
+      : [emitSchema(protocol, options.schema, options.builtFrom, inputs?.loaded, context)]),
     emitIndex(protocol, rewrite, classes, { ...context, tables, unfrozen }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

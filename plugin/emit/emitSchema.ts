@@ -1,5 +1,5 @@
 import type { ts } from "ts-morph";
-import type { ProtocolSchema } from "../../decorators/schema.ts";
+import type { BuiltSources, ProtocolSchema } from "../../decorators/schema.ts";
 import { classRoles, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printInputClasses } from "./inputClasses.ts";
@@ -10,20 +10,19 @@ import { ValueImports } from "./valueImports.ts";
 const TYPE = { specifier: "riven/runtime", name: "ProtocolSchema", local: "ProtocolSchema", typeOnly: true };
 
 /**
- * Emits `schema.ts`. Every run needs the schema, so this file says from which sources the whole folder was built.
+ * Emits `schema.ts`. Every run needs the schema, so this file identifies the build of the whole folder.
  *
- * @param digests The lines that identify the sources.
  * @param inputs The classes that a sender tells by their identity.
  */
 export function emitSchema(
   protocol: Protocol,
   schema: ProtocolSchema,
-  digests: readonly string[],
+  builtFrom: BuiltSources | undefined,
   inputs: readonly ts.ClassLikeDeclaration[] | undefined,
   context: OutputContext,
 ): EmittedFile {
   const { folder, ending, sources } = context;
-  const imports = new ValueImports([TYPE], ["schema", "Error"], context);
+  const imports = new ValueImports([TYPE], ["schema"], context);
   const imported = inputs === undefined ? [] : [`  ${printInputClasses(inputs, imports, sources)},`];
   // The module of a class may rely on what a role's module has loaded before it, such as `reflect-metadata`.
   const roleFiles = inputs?.length ? new Set(classRoles(protocol).map(({ file }) => file)) : [];
@@ -35,7 +34,7 @@ export function emitSchema(
     imports.print(),
     "// prettier-ignore",
     "export const schema: ProtocolSchema = {",
-    ...digests,
+    ...(builtFrom === undefined ? [] : [`  sources: ${printJson(builtFrom, "  ", 0)},`]),
     ...imported,
     `  ${printItems(schema, "  ").join(",\n  ")}`,
     hasObjectMember(schema) ? "} as const;" : "};",

@@ -8,7 +8,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Plugin } from "esbuild";
 import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
-import { markCurrent } from "../loader/markCurrent.ts";
+import { lookupsOfFolder, lookupsOfImport } from "./lookups.ts";
 import { withoutComments } from "./withoutComments.ts";
 
 export interface BundleOptions {
@@ -28,8 +28,6 @@ export interface BundleOptions {
   readonly withPackages?: boolean;
   /** Further conditions for the exports of packages. */
   readonly conditions?: readonly string[];
-  /** Sees each import of a module that is not Riven's, with the folder from which it is resolved. */
-  readonly onImport?: (specifier: string, folder: string) => void;
   /** Also bundles Riven, which then loads as one file. */
   readonly withRiven?: boolean;
   /** Keeps Riven external even where it is TypeScript, as in its own repository. */
@@ -49,6 +47,8 @@ export interface LinkedProgram {
   readonly map: string;
   /** The absolute paths of the files that the program contains or loads, and of the installed packages' manifests. */
   readonly inputs: readonly string[];
+  /** Lists the other files whose change or appearance may change the program. */
+  readonly lookups: () => readonly string[];
   /** The absolute paths of those modules of Riven that contribute code. */
   readonly rivenModules: readonly string[];
 }
@@ -78,6 +78,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
   const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
   const root = standaloneRoot ?? process.cwd();
   const inputs = new Set<string>();
+  const imports: Import[] = [];
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
     const { outputFiles, metafile } = await build({
@@ -100,7 +101,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
         __filename: `${IMPORT_META}.filename`,
       },
       banner: { js: REQUIRE },
-      plugins: [observed(options), overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      plugins: [observed(imports), overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
       absWorkingDir: root,
       ...(tsconfig !== undefined && { tsconfig }),
     });
@@ -114,6 +115,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
       code: standaloneRoot === undefined ? code : withoutComments(code),
       map: textOf(`${outfile}.map`),
       inputs: [...inputs].sort(),
+      lookups: () => listLookups(imports, [...inputs]),
       rivenModules,
     };
   } catch (error) {
@@ -146,13 +148,20 @@ const REQUIRE =
 /** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";
 
-function observed({ onImport }: BundleOptions): Plugin {
+type Import = readonly [specifier: string, folder: string];
+
+function listLookups(imports: readonly Import[], inputs: readonly string[]): readonly string[] {
+  const folders = new Set(inputs.filter(isProjectModule).map(dirname));
+  return [...imports.flatMap((each) => lookupsOfImport(...each)), ...[...folders].flatMap(lookupsOfFolder)];
+}
+
+/** Collects the imports of the modules that are not Riven's. */
+function observed(imports: Import[]): Plugin {
   return {
     name: "observed",
     setup(builder) {
-      if (onImport === undefined) return;
       builder.onResolve({ filter: /./ }, ({ path, importer, resolveDir }) => {
-        if (isAbsolute(importer) && !isRivenFile(importer) && resolveDir !== "") onImport(path, resolveDir);
+        if (isAbsolute(importer) && !isRivenFile(importer) && resolveDir !== "") imports.push([path, resolveDir]);
         return undefined;
       });
     },
@@ -189,8 +198,7 @@ function sources(options: BundleOptions, inputs: Set<string>): Plugin {
         if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
         if (withRiven === true && isRivenFile(path)) return withoutSourceMap(path);
         const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
-        // A command has compared the rewrite with its protocol before it runs or ships it.
-        const text = markCurrent((await rewrite?.(path, written)) ?? written);
+        const text = (await rewrite?.(path, written)) ?? written;
         const filename = standaloneRoot === undefined ? path : relative(standaloneRoot, path);
         const url = standaloneRoot === undefined ? pathToFileURL(path).href : `bundle:${filename}`;
         const place = { url, dirname: dirname(filename), filename };

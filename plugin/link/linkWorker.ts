@@ -1,5 +1,5 @@
 /** Compiles the program that worker threads run: the modules of the roles, their rewrite, and the runtime's entry. */
-import { dirname, extname, join, relative, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { isRivenFile, withInlineMap } from "../loader/bindModule.ts";
 import { isTypeScriptSource } from "../loader/findAheadModules.ts";
@@ -15,16 +15,12 @@ export interface WorkerModules extends WorkerEntry {
 
 export async function linkWorker(
   modules: WorkerModules,
-  options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external" | "conditions" | "onImport">,
+  options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external" | "conditions">,
 ): Promise<LinkedProgram> {
-  const { roles, rewritten, sources } = modules;
+  const { roles, sources } = modules;
   const entry = printWorkerEntry(modules);
-  const schema = rewritten && join(dirname(rewritten), `schema${extname(rewritten)}`);
   const bundle = (replaced: ReadonlyMap<string, string>): Promise<LinkedProgram> => {
-    // The main thread checks the sources. Formatting this stack would make each worker parse its whole source map.
-    const change = (path: string, text: string): string =>
-      path === schema ? text.replace("stack: new Error().stack", "stack: undefined") : (replaced.get(path) ?? text);
-    const rewrite = (path: string, text: string): Promise<string> => Promise.resolve(change(path, text));
+    const rewrite = (path: string, text: string): Promise<string> => Promise.resolve(replaced.get(path) ?? text);
     return link({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
   };
   const folder = dirname(roles[0] ?? "");

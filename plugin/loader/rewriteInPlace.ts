@@ -4,11 +4,12 @@
  * cache keeps the result for as long as its inputs are unchanged.
  */
 import { spawnSync } from "node:child_process";
-import { createHash, randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { randomUUID } from "node:crypto";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, extname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { digestOfText, fingerprintOf, isCurrent, type Manifest } from "../../decorators/manifest.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import {
   findAheadModules,
@@ -51,8 +52,8 @@ export interface BuiltApplication {
   readonly warnings: string;
   /** By absolute path. After an error, the modules that would be rewritten are null. */
   readonly modules: { readonly [file: string]: RewrittenModule | null };
-  /** The result of {@link stampOf} for each input, by absolute path. */
-  readonly stamps: { readonly [file: string]: string };
+  /** Has absolute paths. */
+  readonly manifest: Manifest;
 }
 
 export interface InPlaceRewrite {
@@ -89,7 +90,7 @@ export function rewriteInPlace(source: string, path: string, options: InPlaceOpt
   if (modules.length === 0) return undefined;
   const applications = buildInPlace({ ...options, modules });
   // A workspace package may run from its sources, although the applications have seen only its declaration files.
-  const isUnseen = importsRiven(text) && !applications.some(({ stamps }) => Object.hasOwn(stamps, file));
+  const isUnseen = importsRiven(text) && !applications.some(({ manifest }) => Object.hasOwn(manifest.inputs, file));
   const candidates = isUnseen ? buildInPlace({ ...options, modules: [file] }) : applications;
   const application = candidates.find((built) => Object.hasOwn(built.modules, file));
   return application && { application, module: application.modules[file] ?? undefined };
@@ -111,14 +112,11 @@ function scan(folder: string): readonly string[] {
 }
 
 export function buildInPlace(job: InPlaceJob): readonly BuiltApplication[] {
-  const key = createHash("sha256")
-    .update(JSON.stringify([job, BUILDER, stampOf(BUILDER)]))
-    .digest("hex")
-    .slice(0, 16);
+  const key = digestOfText(JSON.stringify([job, BUILDER, fingerprintOf(BUILDER)]));
   const folder = cacheFolderFor(job);
   const cache = folder && join(folder, `${key}.json`);
   const known = builds.get(key) ?? readCache(cache);
-  const built = known?.every(isCurrent) === true ? known : runBuilder(job);
+  const built = known?.every(({ manifest }) => isCurrent(manifest)) === true ? known : runBuilder(job);
   if (built !== known) writeCache(cache, built);
   builds.set(key, built);
   return built;
@@ -129,16 +127,6 @@ function cacheFolderFor({ modules }: InPlaceJob): string | undefined {
   if (overlayFile) return dirname(overlayFile);
   const packages = folderWith("node_modules", dirname(modules[0] ?? ""));
   return packages && join(packages, "node_modules", ".cache", "riven", "in-place");
-}
-
-function isCurrent({ stamps }: BuiltApplication): boolean {
-  return Object.entries(stamps).every(([file, stamp]) => stampOf(file) === stamp);
-}
-
-/** Identifies the content of a file without reading it. */
-export function stampOf(file: string): string {
-  const stats = statSync(file, { throwIfNoEntry: false });
-  return stats === undefined ? "absent" : [stats.ino, stats.ctimeMs, stats.size].join(" ");
 }
 
 function readCache(file: string | undefined): readonly BuiltApplication[] | undefined {

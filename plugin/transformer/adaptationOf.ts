@@ -24,7 +24,6 @@ import {
   readImportedFiles,
   relativePath,
 } from "../internal.ts";
-import { allowAbsentSources, markCurrent } from "../loader/markCurrent.ts";
 import {
   adaptGenerated,
   adaptSystem,
@@ -95,13 +94,19 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
   return { folders, asWritten: system === undefined ? [] : asWritten, startsThreads, adapt };
 }
 
+/** Appended to a `schema.ts` that has just been built, so that the compiled program starts without its sources. */
+const SOURCES_ARE_CURRENT = "(schema as { sources?: unknown }).sources = undefined;\n";
+/** After an edit, plain `tsc --incremental` would replace the compiled protocol, and leave the compiled rewrite beside it. */
+const SOURCES_MAY_BE_ABSENT = "(schema.sources as { mayBeAbsent?: boolean }).mayBeAbsent = true;\n";
+
 /** An application may import one of these modules before any system, so each starts a build too. */
 function adaptationOfGenerated(
   text: string,
   file: string,
   { rewrite = true, importsJavaScript = false }: AdaptOptions,
 ): Adaptation {
-  const mark = importsJavaScript ? allowAbsentSources : markCurrent;
+  const checked = importsJavaScript ? SOURCES_MAY_BE_ABSENT : SOURCES_ARE_CURRENT;
+  const ending = isNamed(basename(file), "schema.ts") ? checked : "";
   const folder = resolve(file, "../..");
   const isEntry =
     resolve(file) === resolve(outputIndex(folder)) ||
@@ -110,7 +115,7 @@ function adaptationOfGenerated(
   return {
     folders: builds ? [folder] : [],
     asWritten: [],
-    adapt: ([built]) => adaptGenerated(built?.isWritten === true ? mark(readFileSync(file, "utf8")) : text, file),
+    adapt: ([built]) => adaptGenerated(built?.isWritten === true ? readFileSync(file, "utf8") + ending : text, file),
   };
 }
 

@@ -60,7 +60,7 @@ export class BuiltProtocols {
     const roles = protocol.roles.flatMap(({ name, file, external }) =>
       external ? [] : [{ name, file: join(root, file) }],
     );
-    const outputs = files.flatMap(({ path }) => (isWritten && !path.endsWith(".map") ? [join(root, path)] : []));
+    const outputs = files.flatMap(({ path }) => (isWritten && /\.m?ts$/.test(path) ? [join(root, path)] : []));
     return { folder, root, diagnostics, isWritten, roles, outputs, inputs };
   }
 

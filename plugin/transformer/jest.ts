@@ -7,6 +7,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
+import { VERSION } from "../../decorators/version.ts";
+import { withBaseConfigs } from "../link/configurations.ts";
 import { hashFiles, isGenerated, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../internal.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
@@ -40,7 +42,6 @@ interface CompilerModule {
   createTransformer(options: object): Compiler;
 }
 
-const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 /** Each project of a run has its own configuration, and so its own compiler. */
 const compilers = new Map<string, Compiler>();
 
@@ -80,7 +81,7 @@ function getCacheKey(text: string, file: string, options: JestOptions): string {
   const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
   const others = dependencies(text, file, transformerConfig);
   const parts = [
-    version,
+    VERSION,
     text,
     file,
     configString,
@@ -97,10 +98,10 @@ function getCacheKey(text: string, file: string, options: JestOptions): string {
  * Returns the other inputs of the cache key. They include the generated output, so that deleting it triggers a rebuild.
  */
 function dependencies(text: string, file: string, options: RivenOptions): readonly (string | undefined)[] {
-  const config = nearestConfig(dirname(file));
+  const configs = withBaseConfigs(nearestConfig(dirname(file))).map((config) => readFileSync(config, "utf8"));
   const inPlace = options.rewrite === false ? undefined : rewriteInPlace(text, file);
   const rewritten = inPlace?.module?.code ?? inPlace?.application.errors;
-  const always = [config && readFileSync(config, "utf8"), adaptGenerated(text, file).map, rewritten];
+  const always = [...configs, adaptGenerated(text, file).map, rewritten];
   const { folders = [], asWritten = [] } = adaptationOf(text, file, options) ?? {};
   return [
     ...always,
@@ -111,7 +112,7 @@ function dependencies(text: string, file: string, options: RivenOptions): readon
 
 function inputAndOutput(folder: string): readonly string[] {
   const output = join(folder, OUTPUT_FOLDER);
-  const built = existsSync(output) ? readdirSync(output).filter((name) => /\.(m?ts|map)$/.test(name)) : [];
+  const built = existsSync(output) ? readdirSync(output).filter((name) => /\.(m?ts|map|json)$/.test(name)) : [];
   const texts = built.sort().map((name) => readFileSync(join(output, name), "utf8"));
   return [hashFiles(readInputFiles(folder)), ...texts];
 }

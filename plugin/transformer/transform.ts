@@ -10,6 +10,7 @@
  * verifier.
  */
 import remapping from "@jridgewell/remapping";
+import { ABSENT } from "../../decorators/manifest.ts";
 import { renderDiagnostics, sourceFiles, type Diagnostic } from "../diagnostics/index.ts";
 import { bindModule, isProjectModule, withInlineMap } from "../loader/bindModule.ts";
 import { rewriteInPlace } from "../loader/rewriteInPlace.ts";
@@ -51,12 +52,12 @@ function prepareInPlace(text: string, file: string, { rewrite, external }: Adapt
   const rewritten = rewrite === false ? undefined : rewriteInPlace(text, file, { external });
   if (rewritten === undefined) return undefined;
   const { module, application } = rewritten;
-  const { root, stamps } = application;
+  const { root, manifest } = application;
   const built: BuiltProtocol = {
     folder: application.configuration,
     root,
     diagnostics: application.diagnostics as readonly Diagnostic[],
-    inputs: Object.keys(stamps).filter((input) => stamps[input] !== "absent"),
+    inputs: Object.keys(manifest.inputs).filter((input) => manifest.inputs[input] !== ABSENT),
     // The rewrite is inside the module, so there are no files to import.
     ...{ isWritten: false, roles: [], outputs: [] },
   };

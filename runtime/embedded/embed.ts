@@ -8,7 +8,6 @@ import type { Parts } from "../host/interfaces/parts.ts";
 import { roleOf } from "../wire/routing/roleHandlers.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { declaredMembership, deployMembership, type Membership, type Program } from "../system/membership.ts";
-import { requireCurrent } from "../system/requireCurrent.ts";
 import type { Ports } from "../system/system.ts";
 import { defaultIds } from "../system/systemNodes.ts";
 import { printLogical, type DeployedInstance } from "../wire/address.ts";
@@ -98,7 +97,6 @@ export interface Hosting {
 
 export async function embedSystem(options: Omit<StartOptions, "threads">, hosting: Hosting): Promise<EmbeddedSystem> {
   const { partitions, log = standardLog() } = options;
-  requireCurrent(options.rewritten ?? options.system.rewritten);
   const declared = declaredMembership(options);
   const membership = {
     ...declared,

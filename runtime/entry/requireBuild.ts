@@ -7,7 +7,7 @@ import { requireCurrent } from "../system/requireCurrent.ts";
  * Refuses a program that the compiler has not seen. It would accept input of any type, misread stored data after a
  * change of types, and ignore errors that lose data, such as `@Durable()` in a helper class.
  *
- * @throws Error when no build describes one of the roles, or the schema is older than the sources.
+ * @throws Error when no build describes one of the roles, or the build is older than the sources.
  */
 export function requireBuild({ system, rewritten = system.rewritten }: Program): void {
   const schema = system.schema ?? rewritten?.schema;
@@ -24,5 +24,9 @@ export function requireBuild({ system, rewritten = system.rewritten }: Program):
         "Declare the class in the protocol's folder, outside run.ts and the tests, and run `riven build`.",
     );
   }
-  if (rewritten === undefined) requireCurrent(schema, "pass the schema as `{ ...schema, sources: undefined }`");
+  const withoutSources =
+    rewritten === undefined
+      ? "pass the schema as `{ ...schema, sources: undefined }`"
+      : "compile with riven/transformer, riven/unplugin or riven deploy";
+  requireCurrent((rewritten ?? schema).sources, system.roles[0]?.role, withoutSources);
 }

@@ -6,59 +6,60 @@
  *
  * Without this check, the rewritten system would start, and answer 10. A change of line endings alone is accepted.
  */
-import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { RewrittenSystem } from "./system.ts";
-
-type Digests = NonNullable<RewrittenSystem["sources"]>["digests"];
+import type { RoleClass } from "../../decorators/binding.ts";
+import { listChanges, MANIFEST_FILE, readManifest, withAncestors } from "../../decorators/manifest.ts";
+import { moduleOfRole } from "../../decorators/markers.ts";
+import type { BuiltSources } from "../../decorators/schema.ts";
+import { VERSION } from "../../decorators/version.ts";
 
 /**
+ * @param role One of the build's roles. The sources are above its module, or above the working directory.
  * @param withoutSources Tells the user how to run without the sources.
  * @throws Error unless the sources are as they were when the rewrite was built, or a build has checked that.
  */
 export function requireCurrent(
-  rewritten: Pick<RewrittenSystem, "sources"> | undefined,
-  withoutSources = "compile with riven/transformer, riven/unplugin or riven deploy",
+  sources: BuiltSources | undefined,
+  role: RoleClass | undefined,
+  withoutSources: string,
 ): void {
-  if (rewritten?.sources === undefined) return;
-  const { stack = "", digests, mayBeAbsent = false } = rewritten.sources;
-  const root = findSourceRoot(digests, [folderOfTopFrame(stack), process.cwd()]);
-  if (root === undefined) {
-    if (mayBeAbsent) return;
-    throw new Error(
-      `The build may be out of date: its source ${String(Object.keys(digests)[0])} was not found. Run riven build if that file has moved. ` +
-        `To run without the sources, ${withoutSources}.`,
-    );
-  }
-  const changed = findChangedSource(digests, root);
-  if (changed === undefined) return;
-  throw new Error(`The build is out of date: ${changed} has changed. Run riven build, and then compile again.`);
+  if (sources === undefined) return;
+  const root = findRoot(sources, role);
+  const change = describeChange(sources, root);
+  if (change !== undefined)
+    throw new Error(`The build is out of date: ${change}. Run riven build, and then compile again.`);
+  if (root !== undefined || sources.mayBeAbsent === true) return;
+  throw new Error(
+    `The build may be out of date: its source ${sources.module} was not found. Run riven build if that file has moved. ` +
+      `To run without the sources, ${withoutSources}.`,
+  );
 }
 
-/** Finds the folder to which the paths of some sources are relative, in or above one of the given folders. */
-export function findSourceRoot(digests: Digests, folders: readonly string[]): string | undefined {
-  const [first = ""] = Object.keys(digests);
-  return folders.flatMap(withAncestors).find((folder) => existsSync(join(folder, first)));
+/** Returns the folder of a build's protocol, if its sources are present and unchanged. */
+export function findCurrentSources(sources: BuiltSources | undefined, role: RoleClass): string | undefined {
+  const root = sources && findRoot(sources, role);
+  if (sources === undefined || root === undefined || describeChange(sources, root) !== undefined) return undefined;
+  return dirname(join(root, sources.folder));
 }
 
-export function findChangedSource(digests: Digests, root: string): string | undefined {
-  return Object.keys(digests).find((file) => digestOf(join(root, file)) !== digests[file]);
+function findRoot({ module }: BuiltSources, role: RoleClass | undefined): string | undefined {
+  const folders = [dirname(pathOfModule(role && moduleOfRole(role))), process.cwd()];
+  return folders.flatMap(withAncestors).find((folder) => existsSync(`${folder}/${module}`));
 }
 
-function folderOfTopFrame(stack: string): string {
-  const file = /^\s+at (?:[^/\\\n]* \()?(.+?):\d+:\d+\)?$/m.exec(stack)?.[1] ?? ".";
-  return dirname(file.startsWith("file:") ? fileURLToPath(file) : file);
+function describeChange({ riven, folder, digest }: BuiltSources, root: string | undefined): string | undefined {
+  if (riven !== VERSION) return "it was made by another version of Riven";
+  if (root === undefined) return undefined;
+  const manifest = readManifest(join(root, folder));
+  if (manifest === undefined) return `${folder}/${MANIFEST_FILE} is missing or damaged`;
+  const [changed] = listChanges(manifest, join(root, folder));
+  if (changed !== undefined) return `${relative(root, changed).replaceAll("\\", "/")} has changed`;
+  return manifest.digest === digest ? undefined : `the program was compiled from another build than that in ${folder}`;
 }
 
-export function withAncestors(folder: string): readonly string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...withAncestors(dirname(folder))];
-}
-
-/** Computes the digest of plugin/emit/printSources.ts. */
-function digestOf(file: string): string | undefined {
-  if (!existsSync(file)) return undefined;
-  const text = readFileSync(file, "utf8").replaceAll(/^\uFEFF|\r(?=\n)/g, "");
-  return createHash("sha256").update(text).digest("hex").slice(0, 16);
+/** Converts a module's name to a path. Loaders such as tsx may append a query. */
+export function pathOfModule(name = ""): string {
+  return name.startsWith("file:") ? fileURLToPath(name) : name.replace(/\?[\w-]+=.*$/, "");
 }

@@ -7,11 +7,27 @@ import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import { attachedBuilds, type BuiltServices } from "../embedded/attachBuild.ts";
-import { pathOfRole } from "./workerProgram.ts";
+import { pathOfModule } from "../system/requireCurrent.ts";
+import { importUrl } from "./importUrl.ts";
+
+export const BUNDLER_HELP =
+  "In a bundle, add the plugin riven/unplugin, and import the class in the module that starts it. " +
+  "See node_modules/riven/docs/guides/bundlers.md.";
+
+/** @throws Error when the module is unknown or is no file. */
+export function pathOfRole(role: RoleClass): string {
+  const path = pathOfModule(moduleOfRole(role));
+  if (existsSync(path)) return path;
+  throw new Error(`Riven cannot find the file that declares ${role.name}. ${BUNDLER_HELP}`);
+}
+
+export function isTypeScript(path: string): boolean {
+  return /\.[cm]?ts$/.test(path);
+}
 
 /** Finds a generated module of the protocol in a folder: its source if `beside` is one, and otherwise its compiled form. */
 export function findGenerated(folder: string, name: "index" | "service", beside: string): string | undefined {
-  const extensions = /\.[cm]?ts$/.test(beside) ? ["ts", "mts"] : ["js", "mjs", "cjs"];
+  const extensions = isTypeScript(beside) ? ["ts", "mts"] : ["js", "mjs", "cjs"];
   return extensions
     .map((extension) => join(folder, "rewritten", `${name}.${extension}`))
     .find((path) => existsSync(path));
@@ -39,22 +55,42 @@ export async function loadBuiltServices(role: RoleClass): Promise<BuiltServices>
   );
 }
 
-/** Uses the module system that has loaded the class, so that the generated module imports the same class. */
 async function importBeside(role: RoleClass): Promise<BuiltServices> {
+  await requireLoadable(role);
   const module = pathOfRole(role);
   const path = findGenerated(dirname(module), "service", module);
   if (path === undefined) throw new Error(describeMissingBuild(module));
+  return ((await importLike(role, path)) as { readonly default: BuiltServices }).default;
+}
+
+/**
+ * Vitest compiles modules with a loader that Node does not know, so Node could not load the build beside them either.
+ *
+ * @throws Error unless the module of the class can be loaded once more, which normally finds it in a cache.
+ */
+export async function requireLoadable(role: RoleClass): Promise<void> {
+  const module = pathOfRole(role);
+  if (!isTypeScript(module) || attachedBuilds.has(role)) return;
+  try {
+    await importLike(role, module);
+  } catch (cause) {
+    throw new Error(
+      `Node cannot load the build of ${role.name}, because only a test runner or a development server compiles ${module}. ` +
+        'Add riven.vite() from "riven/unplugin" to the plugins of Vitest or Vite, and import the class in the module that starts it.',
+      { cause },
+    );
+  }
+}
+
+/** Uses the module system that has loaded the class, so that a generated module imports the same class. */
+async function importLike(role: RoleClass, path: string): Promise<unknown> {
   if (moduleOfRole(role)?.startsWith("file:") !== true) {
     try {
-      return (Module.createRequire(module)(path) as { readonly default: BuiltServices }).default;
+      return Module.createRequire(pathOfRole(role))(path);
     } catch (error) {
       // Jest names its ES modules by their paths too.
       if ((error as NodeJS.ErrnoException).code !== "ERR_REQUIRE_ESM") throw error;
     }
   }
-  const url = pathToFileURL(path).href;
-  const imported = (await import(/* webpackIgnore: true */ /* @vite-ignore */ url)) as {
-    readonly default: BuiltServices;
-  };
-  return imported.default;
+  return importUrl(pathToFileURL(path).href);
 }

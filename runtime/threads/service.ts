@@ -73,7 +73,7 @@ export async function startService<R extends object>(
     if (data === undefined && built.uses?.includes("journals") === true) throw needsDirectory(name);
     const isPartitioned = built.routing.roles[name]?.components["main"]?.partitioned === true;
     const partitions = (isPartitioned ? await storedPartitions(name, data) : undefined) ?? threads;
-    if (options.checkSources !== false) requireCurrent(built, WITHOUT_SOURCES);
+    if (options.checkSources !== false) requireCurrent(built.sources, role, WITHOUT_SOURCES);
     const rewritten = withRoutesOf(asRewrite(built), [name]);
     const system = { name, roles: [{ role, ids: defaultIds(name, 1), configuration: args }] };
     const settings = { program: program.module, threads, mayExitWhenIdle: true };

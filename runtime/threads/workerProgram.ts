@@ -3,37 +3,24 @@
  * load it whatever compiles the application. A bundler's plugin embeds that file. Otherwise a child process writes it,
  * and a cache keeps it for as long as its inputs are unchanged.
  */
-import { spawn } from "node:child_process";
-import { createHash } from "node:crypto";
 import { once } from "node:events";
-import {
-  accessSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  statSync,
-  type Stats,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { accessSync, constants, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 // The usual banner of an esbuild bundle declares the name `createRequire` itself.
 import { Module } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
-import { text as readText } from "node:stream/consumers";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { gunzipSync } from "node:zlib";
+import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
-import { moduleOfRole } from "../../decorators/markers.ts";
+import { digestOfText, isCurrent, readManifest, withAncestors } from "../../decorators/manifest.ts";
+import { describeRole, moduleOfRole } from "../../decorators/markers.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
-import { withAncestors } from "../system/requireCurrent.ts";
+import { findCurrentSources, pathOfModule } from "../system/requireCurrent.ts";
 import type { Log } from "../wire/transport.ts";
 import { exportConditions } from "../host/exportConditions.ts";
 import { attachedBuilds } from "../embedded/attachBuild.ts";
+import { BUNDLER_HELP, isTypeScript, loadBuiltServices, pathOfRole, requireLoadable } from "./builtServices.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";
 
 /** The request to the child process that compiles the workers' program. */
@@ -44,23 +31,19 @@ export interface ProgramJob {
   readonly content: "roles" | "rewrite" | "service";
   /** See {@link exportConditions}. */
   readonly conditions: readonly string[];
-  /** Receives {@link PROGRAM_FILE} and {@link INPUTS_FILE}. */
-  readonly directory: string;
+  /** For a compiled service: the folder of its sources, if they are present and unchanged. */
+  readonly sources: string | undefined;
+  /** The path of the program. Its folder also receives its manifest. */
+  readonly outfile: string;
 }
 
-export const PROGRAM_FILE = "worker.mjs";
-/** Holds the result of {@link stampOf} for each input of the program, by path. */
-export const INPUTS_FILE = "inputs.json";
+const PROGRAM_FILE = "worker.mjs";
 
 export interface WorkerProgram {
   readonly module: string | ProgramInMemory;
   /** Must be called once the workers have loaded the program. */
   release(): void;
 }
-
-const BUNDLER_HELP =
-  "In a bundle, add the plugin riven/unplugin, and import the class in the module that starts it. " +
-  "See node_modules/riven/docs/guides/bundlers.md.";
 
 /** With `Promise.all([service(A), service(B)])`, two jobs would otherwise build one folder at the same time. */
 let previousJob: Promise<void> = Promise.resolve();
@@ -76,67 +59,36 @@ export async function prepareProgram(
   if (embedded !== undefined) return unpack(embedded, first);
   const modules = [...new Set(roles.map(pathOfRole))];
   const cached = cacheFor(modules, content);
-  if (cached !== undefined && isCurrent(join(cached, INPUTS_FILE)))
+  if (cached !== undefined && isCurrent(readManifest(cached)))
     return { module: join(cached, PROGRAM_FILE), release: () => undefined };
+  // A build takes seconds, so first make sure that its result can be used.
+  if (content === "service") await requireLoadable(first);
+  const sources = content === "roles" ? undefined : await sourcesOfPredictors(first);
   const directory = cached === undefined ? directoryForJob(first) : { path: cached, release() {} };
+  const outfile = join(directory.path, PROGRAM_FILE);
   try {
-    const request = { modules, content, conditions: exportConditions() };
-    const job = previousJob.then(() => runJob({ ...request, directory: directory.path }, first, log));
+    const request = { modules, content, conditions: exportConditions(), sources, outfile };
+    const job = previousJob.then(() => runJob(request, first, log));
     previousJob = job.catch(() => undefined);
     await job;
   } catch (error) {
     directory.release();
     throw error;
   }
-  return { module: join(directory.path, PROGRAM_FILE), release: () => directory.release() };
+  return { module: outfile, release: () => directory.release() };
 }
 
-/** @throws Error when the module is unknown or is no file. */
-export function pathOfRole(role: RoleClass): string {
-  const path = pathOf(moduleOfRole(role) ?? "");
-  if (existsSync(path)) return path;
-  throw new Error(`Riven cannot find the file that declares ${role.name}. ${BUNDLER_HELP}`);
-}
-
-/** Loaders such as tsx may append a query. */
-function pathOf(file: string): string {
-  return file.startsWith("file:") ? fileURLToPath(file) : file.replace(/\?[\w-]+=.*$/, "");
-}
-
-/** Identifies the content of a file without reading it. Installers set the time of modification, but not this one. */
-export function stampOf(path: string): string {
-  const stats = statOf(path);
-  return stats === undefined ? "absent" : [stats.ino, stats.ctimeMs, stats.size].join(" ");
-}
-
-/** Returns undefined for any path that leads to no file, such as `data.json/index.ts`. */
-export function statOf(path: string): Stats | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
-}
-
-function isCurrent(stamps: string): boolean {
-  try {
-    const inputs = JSON.parse(readFileSync(stamps, "utf8")) as {
-      readonly [path: string]: string;
-    };
-    return Object.entries(inputs).every(([path, stamp]) => stampOf(path) === stamp);
-  } catch {
-    return false; // the first start
-  }
+async function sourcesOfPredictors(role: RoleClass): Promise<string | undefined> {
+  if (isTypeScript(pathOfRole(role)) || describeRole(role)?.isService !== true) return undefined;
+  return findCurrentSources((await loadBuiltServices(role)).sources, role);
 }
 
 /** Returns undefined without a `node_modules` that may be written to. */
 function cacheFor(modules: readonly string[], content: ProgramJob["content"]): string | undefined {
   const packages = packagesAbove(modules[0] ?? "");
   if (packages === undefined) return undefined;
-  const key = createHash("sha256").update(
-    JSON.stringify([modules, content, exportConditions(), ownFile(), process.version]),
-  );
-  const directory = join(packages, ".cache", "riven", "threads", key.digest("hex").slice(0, 16));
+  const key = digestOfText(JSON.stringify([modules, content, exportConditions(), ownFile(), process.version]));
+  const directory = join(packages, ".cache", "riven", "threads", key);
   try {
     mkdirSync(directory, { recursive: true });
     accessSync(directory, constants.W_OK);
@@ -167,7 +119,7 @@ function packagesAbove(file: string): string | undefined {
 /** A bundler would rewrite `import.meta`, or warn of it. */
 function ownFile(): string {
   const locate = (): string | undefined => callerFile(locate);
-  return pathOf(locate() ?? "");
+  return pathOfModule(locate());
 }
 
 /** The compiler runs in a process of its own, so the application neither loads it nor keeps its memory. */
@@ -178,6 +130,10 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
   const main = join(dirname(own), "..", "..", "tools", "cli", isSource ? "prepareWorker.ts" : "prepareWorker.js");
   if (!existsSync(main)) throw new Error(`The threads of ${role.name} have no program to run. ${BUNDLER_HELP}`);
   const loader = isSource ? ["--import", pathToFileURL(Module.createRequire(own).resolve("tsx")).href] : [];
+  // A start with a current program does not pay for these modules.
+  const { spawn } = process.getBuiltinModule("node:child_process");
+  const { createInterface } = process.getBuiltinModule("node:readline");
+  const { text: readText } = process.getBuiltinModule("node:stream/consumers");
   const child = spawn(process.execPath, [...loader, main, JSON.stringify(job)], {
     stdio: ["ignore", "pipe", "pipe"],
     env: withoutPreloads(process.env),
@@ -195,9 +151,9 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
 
 /** @param embedded The program's text, compressed with gzip, in Base64. */
 function unpack(embedded: string, role: RoleClass): WorkerProgram {
-  const source = gunzipSync(Buffer.from(embedded, "base64")).toString();
+  const source = process.getBuiltinModule("node:zlib").gunzipSync(Buffer.from(embedded, "base64")).toString();
   // The packages that the plugin's option `external` names are installed beside the application's bundle.
-  const bundle = pathOf(moduleOfRole(role) ?? "");
+  const bundle = pathOfModule(moduleOfRole(role));
   const packages = packagesAbove(bundle);
   let directory: TemporaryDirectory | undefined;
   try {

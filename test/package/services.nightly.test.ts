@@ -109,7 +109,7 @@ describe("under tsx", () => {
   it("gives its workers neither the compiler nor the loader", () => {
     const cache = join(project, "node_modules/.cache/riven/threads");
     const [program = ""] = readdirSync(cache);
-    const inputs = readFileSync(join(cache, program, "inputs.json"), "utf8");
+    const inputs = readFileSync(join(cache, program, "manifest.json"), "utf8");
     expect(inputs).toContain("runWorker.js");
     expect(inputs).not.toMatch(/dist.(?:plugin|tools)|ts-morph|esbuild|babel/);
   });
@@ -136,6 +136,35 @@ describe("under tsx", () => {
     if (!existsSync(folder)) createApplication("tsx-commonjs", "commonjs");
     expect(run(nodeOf(version), folder, TSX, "src/main.ts")).toContain(`passed\n${EXPECTED}\n`);
   });
+});
+
+it("gives the threads the semantics of an edited base of tsconfig.json, and builds a deleted rewritten/ again", () => {
+  const base = (useDefineForClassFields: boolean): Files => ({
+    "base.json": { compilerOptions: { module: "nodenext", target: "es2022", strict: true, useDefineForClassFields } },
+  });
+  const cwd = createApplication(
+    "extends",
+    "module",
+    {},
+    {
+      ...base(true),
+      "tsconfig.json": { extends: "./base.json" },
+      "src/counter.ts": `import { Ask, Service } from "riven";
+      class Item { note?: string; }
+      @Service() export class Items {
+        private readonly counts = new Map<string, number>();
+        @Ask() fields(name: string): number { return (this.counts.get(name) ?? 0) + Object.keys(new Item()).length; }
+      }`,
+      "src/count.ts": "export {};",
+      "src/main.ts": `import { service } from "riven/runtime"; import { Items } from "./counter.js";
+      console.log(new Items().fields("a"), await (await service(Items, { threads: 2 })).fields("a"));`,
+    },
+  );
+  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n1 1\n/);
+  writeFiles(cwd, base(false));
+  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n0 0\nBuilding/);
+  rmSync(join(cwd, "src/rewritten"), { recursive: true });
+  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n0 0\nBuilding/);
 });
 
 describe("a script", () => {
@@ -217,6 +246,8 @@ describe.each(["module", "commonjs"] as const)("after plain tsc, as %s", (type) 
   it("refuses a stale build, and runs without its sources only if told to", () => {
     writeFiles(cwd, { "src/counter.ts": counter("2") });
     expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*out of date: src\/counter\.ts has changed/);
+    expect(node(cwd, RIVEN, "build", "src", "--no-verify")).toMatch(/^passed/);
+    expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*out of date: the program was compiled from another build/);
     rmSync(join(cwd, "src"), { recursive: true });
     expect(node(cwd, "dist/main.js")).toMatch(/^failed[^]*checkSources: false/);
     expect(node(cwd, "dist/main.js", "--unchecked")).toContain(`passed\n${EXPECTED}\n`);
@@ -244,6 +275,19 @@ it("runs in Vitest", () => {
   const config = 'import riven from "riven/unplugin"; export default { plugins: [riven.vite()] };';
   const files = { "vitest.config.mjs": config, ...testFile('import { expect, test } from "vitest";') };
   expect(node(createApplication("vitest", "module", {}, files), tool("vitest/vitest.mjs"), "run")).toMatch(/^passed/);
+});
+
+it("names the plugin that Vitest lacks, before it builds", () => {
+  const cwd = createApplication(
+    "vitest-alone",
+    "module",
+    { experimentalDecorators: true },
+    testFile('import { expect, test } from "vitest";'),
+  );
+  expect(node(cwd, tool("vitest/vitest.mjs"), "run")).toMatch(
+    /^failed[^]*Error: Node cannot load .*Add riven\.vite\(\)/,
+  );
+  expect(existsSync(join(cwd, "src/rewritten"))).toBe(false);
 });
 
 describe("in a bundle", () => {

@@ -1,7 +1,7 @@
 /** Checks and links the applications to which some modules with `Ahead` belong. */
-import { statSync } from "node:fs";
 import { dirname, join, resolve, sep } from "node:path";
 import type { BuildFailure } from "esbuild";
+import { recordInputs } from "../../decorators/manifest.ts";
 import { createDiagnostic, renderDiagnostics, sourceFiles, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
   compileInPlace,
@@ -18,10 +18,10 @@ import {
   type InPlaceResult,
   type OpenProject,
 } from "../../plugin/internal.ts";
+import { withBaseConfigs } from "../../plugin/link/configurations.ts";
 import { withInlineMap } from "../../plugin/loader/bindModule.ts";
 import { overlay } from "../../plugin/loader/overlay.ts";
 import {
-  stampOf,
   type BuiltApplication,
   type InPlaceOptions,
   type RewrittenModule,
@@ -71,7 +71,11 @@ export async function linkInPlace(
   { external }: InPlaceOptions,
 ): Promise<BuiltApplication> {
   const { root, configuration, begun } = checked;
-  const inputs = [...checked.inputs, configuration, join(folderWith("package.json", root) ?? root, "package.json")];
+  const inputs = [
+    ...checked.inputs,
+    ...withBaseConfigs(configuration),
+    join(folderWith("package.json", root) ?? root, "package.json"),
+  ];
   const diagnostics = [...checked.diagnostics];
   const modules = new Map<string, RewrittenModule | null>(checked.files.map((file) => [resolve(file), null]));
   for (const module of checked.emit()) {
@@ -87,9 +91,6 @@ export async function linkInPlace(
     const selected = diagnostics.filter((diagnostic) => diagnostic.severity === severity);
     return selected.length === 0 ? "" : renderDiagnostics(selected, sourceFiles(root, process.cwd()));
   };
-  // A file that was saved after the compiler began may have been read in its earlier version.
-  const stampNow = (file: string): string =>
-    (statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0) > begun ? "unknown" : stampOf(file);
   return {
     configuration,
     root,
@@ -97,7 +98,7 @@ export async function linkInPlace(
     errors: render("error"),
     warnings: render("warning"),
     modules: Object.fromEntries(modules),
-    stamps: Object.fromEntries(inputs.map((file) => [resolve(file), stampNow(file)])),
+    manifest: recordInputs(inputs, begun),
   };
 }
 

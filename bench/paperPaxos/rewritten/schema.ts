@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/paperPaxos/riven.plan.ts": "673a825571d87e25",
-      "bench/paperPaxos/protocol.ts": "21c04b8c20f36679",
-    },
+    "riven": "0.1.0",
+    "module": "bench/paperPaxos/riven.plan.ts",
+    "folder": "bench/paperPaxos/rewritten",
+    "digest": "0fcf3d961f53c2ad"
   },
   "roles": {
     "Client": {
@@ -207,4 +206,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum fe37f928
+// riven checksum 4c3f7a1e

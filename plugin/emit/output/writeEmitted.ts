@@ -30,7 +30,10 @@ export function writeEmitted(root: string, folder: string, files: readonly Emitt
   );
   replaceFiles(
     root,
-    changed.map(({ path, text }) => ({ path, text: withChecksum(text, path.endsWith(".map") ? "json" : "script") })),
+    changed.map(({ path, text }) => ({
+      path,
+      text: withChecksum(text, /\.(?:map|json)$/.test(path) ? "json" : "script"),
+    })),
   );
   const stale = differences.filter(({ kind }) => kind === "stale").map(({ path }) => path);
   for (const path of stale) rmSync(join(root, path), { force: true });

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { dirname, join, resolve } from "node:path";
 import { ts } from "ts-morph";
 import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
+import { withBaseConfigs } from "../../link/configurations.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
@@ -24,18 +25,12 @@ export function readInputFiles(folder: string): InputFiles {
   const configs = [
     join(root, "tsconfig.json"),
     join(folderWith("package.json", folder) ?? root, "package.json"),
-    ...(configFile === undefined ? [] : [configFile, ...extendedBy(configFile)]),
+    ...withBaseConfigs(configFile),
   ];
   return new Map([
     ...configs.map((file) => [file, ts.sys.readFile(file)] as const),
     ...followImports([plan, ...files, ...ambient], options),
   ]);
-}
-
-function extendedBy(configFile: string): readonly string[] {
-  const source = ts.readJsonConfigFile(configFile, (file) => ts.sys.readFile(file));
-  ts.parseJsonSourceFileConfigFileContent(source, { ...ts.sys, readDirectory: () => [] }, dirname(configFile));
-  return source.extendedSourceFiles ?? [];
 }
 
 /** Collects an application module and its transitive imports. */

@@ -10,7 +10,6 @@ import type { Parts } from "../../host/interfaces/parts.ts";
 import { findEmptyContext } from "../../wire/asyncContext.ts";
 import { standardLog } from "../../embedded/logStream.ts";
 import { deployMembership, type Program } from "../../system/membership.ts";
-import { requireCurrent } from "../../system/requireCurrent.ts";
 import { memberOf } from "../../wire/routing/fieldPaths.ts";
 import { digest } from "../../wire/routing/tableVersion.ts";
 import type { Deployment } from "../../system/deployment.ts";
@@ -76,7 +75,6 @@ export async function startNode(options: StartNodeOptions, parts: Parts, onHold?
   const described = requireProcess(file, options.process);
   const { name } = described;
   // The original takes its schema from the rewrite too.
-  requireCurrent(options.rewritten ?? options.system.rewritten);
   const ownNode = nodeOfProcess(described);
   const deployment = deployMembership(options, file, [], (address) => printLogical(address) === ownNode);
   const placements = placeProcesses(deployment, file);

@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/crdt-cart/riven.plan.ts": "55867e9f9a686960",
-      "samples/crdt-cart/protocol.ts": "49b458c3605200db",
-    },
+    "riven": "0.1.0",
+    "module": "samples/crdt-cart/riven.plan.ts",
+    "folder": "samples/crdt-cart/rewritten",
+    "digest": "6d68bee65222cc48"
   },
   "roles": {
     "Shopper": {
@@ -264,4 +263,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
-// riven checksum 2919d918
+// riven checksum 11dcf826

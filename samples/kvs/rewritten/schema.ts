@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/kvs/riven.plan.ts": "a7060763b9ea2eb3",
-      "samples/kvs/protocol.ts": "5eec9ece56355b37",
-      "samples/kvs/signatures.ts": "885988b34fcb30b0",
-    },
+    "riven": "0.1.0",
+    "module": "samples/kvs/riven.plan.ts",
+    "folder": "samples/kvs/rewritten",
+    "digest": "3df75ba4ce7a7f58"
   },
   "roles": {
     "Client": {
@@ -176,4 +174,4 @@ export const schema: ProtocolSchema = {
     "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };
-// riven checksum 1f80534a
+// riven checksum e16a8694

@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/lock-server/riven.plan.ts": "95df0cea791483c4",
-      "samples/lock-server/protocol.ts": "498d917fc86a8d39",
-    },
+    "riven": "0.1.0",
+    "module": "samples/lock-server/riven.plan.ts",
+    "folder": "samples/lock-server/rewritten",
+    "digest": "d173d930e7a948ad"
   },
   "roles": {
     "Client": {
@@ -276,4 +275,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
-// riven checksum 93d83c45
+// riven checksum 07a87d77

@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/notary/riven.plan.ts": "579ece94634190ca",
-      "samples/notary/protocol.ts": "5f91977923f7291f",
-      "samples/notary/signatures.ts": "e60867e4c031a146",
-    },
+    "riven": "0.1.0",
+    "module": "samples/notary/riven.plan.ts",
+    "folder": "samples/notary/rewritten",
+    "digest": "0cd1a049c7663c0f"
   },
   "roles": {
     "Client": {
@@ -75,4 +73,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum 4b5a4110
+// riven checksum 38e3e543

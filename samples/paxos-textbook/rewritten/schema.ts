@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/paxos-textbook/riven.plan.ts": "71027c85e5dd217f",
-      "samples/paxos-textbook/protocol.ts": "952ebea2a7459aab",
-    },
+    "riven": "0.1.0",
+    "module": "samples/paxos-textbook/riven.plan.ts",
+    "folder": "samples/paxos-textbook/rewritten",
+    "digest": "cd6090571a0d88b5"
   },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -130,4 +129,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };
-// riven checksum c0786365
+// riven checksum 7fac6dfd

@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/paxos/riven.plan.ts": "edef29a07b1a9023",
-      "samples/paxos/protocol.ts": "f3409ef4fe89bf9a",
-      "samples/paxos/jitter.ts": "ffae542058a53a0d",
-    },
+    "riven": "0.1.0",
+    "module": "samples/paxos/riven.plan.ts",
+    "folder": "samples/paxos/rewritten",
+    "digest": "0ac2c5113c10bf94"
   },
   "roles": {
     "Client": {
@@ -760,4 +758,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 843295fe
+// riven checksum de3b45d3

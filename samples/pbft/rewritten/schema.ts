@@ -9,13 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/pbft/riven.plan.ts": "95bbc42c89110174",
-      "samples/pbft/protocol.ts": "202d49b67e634c83",
-      "samples/pbft/messages.ts": "1ef260ec4f381748",
-      "samples/pbft/signatures.ts": "268155571d333581",
-    },
+    "riven": "0.1.0",
+    "module": "samples/pbft/riven.plan.ts",
+    "folder": "samples/pbft/rewritten",
+    "digest": "656a6167aef42751"
   },
   "roles": {
     "Client": {
@@ -518,4 +515,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum a6d261c6
+// riven checksum 56f8fb14

@@ -9,13 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/raft/riven.plan.ts": "dfc1a7a8fd730d45",
-      "samples/raft/protocol.ts": "c2d4ed454fea9381",
-      "samples/raft/log.ts": "954f30391a0168e9",
-      "samples/raft/stateMachine.ts": "113dc48b8763b32b",
-    },
+    "riven": "0.1.0",
+    "module": "samples/raft/riven.plan.ts",
+    "folder": "samples/raft/rewritten",
+    "digest": "a15e4178ff54de73"
   },
   "roles": {
     "Client": {
@@ -215,4 +212,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum ffb1e5d5
+// riven checksum 52425d7b

@@ -11,12 +11,10 @@ import { ConsumeDto } from "../protocol.ts";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "riven.plan.ts": "39a8514130005084",
-      "protocol.ts": "5f442c9681ade766",
-      "store.ts": "adc1062d2e565dfc",
-    },
+    "riven": "0.1.0",
+    "module": "riven.plan.ts",
+    "folder": "rewritten",
+    "digest": "ba0aaa8ab6f5679f"
   },
   importedClasses: () => [ConsumeDto],
   "roles": {
@@ -93,4 +91,4 @@ export const schema: ProtocolSchema = {
   "plainClasses": ["ConsumeDto"],
   "inputClasses": ["ConsumeDto"]
 };
-// riven checksum 8e100f2c
+// riven checksum 91d6abd1

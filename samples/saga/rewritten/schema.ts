@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/saga/riven.plan.ts": "dbf53eaa18622eb4",
-      "samples/saga/protocol.ts": "c8f38a03c110299f",
-    },
+    "riven": "0.1.0",
+    "module": "samples/saga/riven.plan.ts",
+    "folder": "samples/saga/rewritten",
+    "digest": "4eec5dfb5cbe72a6"
   },
   "roles": {
     "Customer": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -181,4 +180,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum 7202b021
+// riven checksum 179de8fe

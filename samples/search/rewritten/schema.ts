@@ -9,10 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/search/search.ts": "5b05b3ceec55ae1b",
-    },
+    "riven": "0.1.0",
+    "module": "samples/search/search.ts",
+    "folder": "samples/search/rewritten",
+    "digest": "8a8fd09fd766ad01"
   },
   "roles": {
     "Search": {
@@ -84,4 +84,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum 607e9210
+// riven checksum 841a6666

@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/twopc-postgres/riven.plan.ts": "0397e33ce6bb8383",
-      "samples/twopc-postgres/protocol.ts": "939c053b8793be82",
-    },
+    "riven": "0.1.0",
+    "module": "samples/twopc-postgres/riven.plan.ts",
+    "folder": "samples/twopc-postgres/rewritten",
+    "digest": "286f79aec446ed12"
   },
   "roles": {
     "Customer": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -180,4 +179,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum 33fd1668
+// riven checksum 5df3c32a

@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/twopc/riven.plan.ts": "db90ac263d829e7e",
-      "samples/twopc/protocol.ts": "1458d5c9b05a97c0",
-    },
+    "riven": "0.1.0",
+    "module": "samples/twopc/riven.plan.ts",
+    "folder": "samples/twopc/rewritten",
+    "digest": "bd86ea0f21c8f316"
   },
   "roles": {
     "Client": {
@@ -154,4 +153,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum a170a061
+// riven checksum 9ec73257

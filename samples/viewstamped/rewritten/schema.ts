@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/viewstamped/riven.plan.ts": "df63741b2beeb717",
-      "samples/viewstamped/protocol.ts": "282c41551277985a",
-    },
+    "riven": "0.1.0",
+    "module": "samples/viewstamped/riven.plan.ts",
+    "folder": "samples/viewstamped/rewritten",
+    "digest": "dd15bedc212f8696"
   },
   "roles": {
     "Client": {
@@ -267,4 +266,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 48efaed6
+// riven checksum 8453dd2b

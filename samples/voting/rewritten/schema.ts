@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/voting/riven.plan.ts": "81abea0b7a54b72c",
-      "samples/voting/protocol.ts": "01b5869a615447c5",
-    },
+    "riven": "0.1.0",
+    "module": "samples/voting/riven.plan.ts",
+    "folder": "samples/voting/rewritten",
+    "digest": "0f0b3f45903f01eb"
   },
   "roles": {
     "Client": {
@@ -77,4 +76,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum 84e0d758
+// riven checksum 32b45982

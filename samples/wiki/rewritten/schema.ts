@@ -9,10 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "samples/wiki/wiki.ts": "12117936c516c319",
-    },
+    "riven": "0.1.0",
+    "module": "samples/wiki/wiki.ts",
+    "folder": "samples/wiki/rewritten",
+    "digest": "776bd1d3323f9414"
   },
   "roles": {
     "Wiki": {
@@ -68,4 +68,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Wiki.save": ["frozen"], "Wiki.read": ["frozen"], "Wiki.compare": ["frozen"]},
   "errors": ["NotFound", "EditConflict", "TooLong"]
 };
-// riven checksum ca635ab4
+// riven checksum b3bdd5d2

@@ -81,7 +81,7 @@ describe("the playground's engine agrees with Node", () => {
     const compiled = compile(onDisk(files));
     expect(await call("generate", files)).toEqual({
       diagnostics: explained(compiled.diagnostics),
-      files: compiled.files.filter(({ path }) => !path.endsWith(".map")),
+      files: compiled.files.filter(({ path }) => path.endsWith(".ts")),
     });
     const { report, diagnostics } = verifyOutput(compiled);
     const { runs, steps } = report ?? {};

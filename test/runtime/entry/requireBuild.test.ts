@@ -32,14 +32,22 @@ it("refuses the schema of other roles", async () => {
   await expect(start({ system: { ...adders, schema } })).rejects.toThrow("lacks the role Adder");
 });
 
-it("refuses the original with a schema that is older than the sources", async () => {
-  const digests = Object.fromEntries(Object.keys(schema.sources?.digests ?? {}).map((file) => [file, "earlier"]));
-  const stale = { ...schema, sources: { stack: undefined, digests } };
-  await expect(start({ system: { ...counter, schema: stale } })).rejects.toThrow("The build is out of date");
+it("refuses a build that is older than the sources, as written and rewritten", async () => {
+  const sources = schema.sources && { ...schema.sources, digest: "earlier" };
+  const node = { process: "counters-main-0", cluster: "riven.cluster.json", data: "data", insecureLoopback: true };
+  const programs = [
+    { system: { ...counter, schema: { ...schema, sources } } },
+    { system: counter, rewritten: { ...rewritten, sources } },
+  ];
+  for (const program of programs) {
+    await expect(start(program)).rejects.toThrow("The build is out of date");
+    await expect(start({ ...program, threads: 2 })).rejects.toThrow("The build is out of date");
+    await expect(startNode({ ...program, ...node })).rejects.toThrow("The build is out of date");
+  }
 });
 
 it("identifies the sources, however the schema is imported", () => {
-  expect(Object.keys(direct.sources?.digests ?? {})).toContain("test/fixtures/counter/protocol.ts");
+  expect(direct.sources?.folder).toBe("test/fixtures/counter/rewritten");
   for (const carrier of [schema, rewritten.schema, rewritten]) expect(carrier?.sources).toBe(direct.sources);
 });
 

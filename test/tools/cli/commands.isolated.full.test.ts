@@ -74,7 +74,7 @@ test("builds, verifies and runs a protocol", async () => {
   const before = await inFolder("build", "--check");
   expect(before.exitCode).toBe(1);
   expect(before.out).toContain("  missing rewritten/index.ts\n");
-  expect(before.out).toContain("Run riven build . and commit the result.");
+  expect(before.out).toContain("Run riven build ..");
   expect(existsSync(join(folder, "rewritten"))).toBe(false);
 
   const built = await inFolder("build");

@@ -113,6 +113,6 @@ function staleOutput(differences: readonly Difference[], folder: string): string
   return [
     "The generated files are out of date:",
     ...differences.map(({ kind, path }) => `  ${kind.padEnd(7)} ${path}`),
-    `Run riven build ${folder} and commit the result.`,
+    `Run riven build ${folder}.`,
   ].join("\n");
 }

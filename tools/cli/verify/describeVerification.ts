@@ -1,5 +1,5 @@
 import type { VerifiedOutput } from "../../build/verifyOutput.ts";
-import { count, wrap } from "../../../plugin/diagnostics/index.ts";
+import { type Colours, count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import type { Context } from "../context.ts";
 import { gradeOf, renderGaps } from "./renderReach.ts";
@@ -20,23 +20,27 @@ export function describeVerification(
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
   if (isRefused || report === undefined || gradeOf(report) === "not verified") {
     const isRefuted = diagnostics.some(({ code }) => code === "RVN432" || code === "RVN433");
-    const summary = isRefused ? "" : "not verified: no run was compared with the original.";
+    const summary = isRefused ? "" : describeVerdict(verified, colours);
     const diagram = verbose ? report?.counterexample?.diagram : undefined;
     return {
       text: diagram === undefined ? summary : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
       result: { verdict: isRefuted ? "counterexample" : "not verified", cached, ...details },
     };
   }
-  const { runs, workloads } = report;
   const verdict = gradeOf(report);
   // The other caveats are diagnostics.
   const caveats = report.caveats.filter(({ kind }) => ["assumption", "loading", "unfired timer"].includes(kind));
-  const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
-  const lines = [
-    wrap(
-      `${colours.green(verdict)}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`,
-    ),
-    ...renderGaps({ ...report, caveats }),
-  ];
+  const lines = [describeVerdict(verified, colours), ...renderGaps({ ...report, caveats })];
   return { text: lines.join("\n"), result: { verdict, cached, ...details } };
+}
+
+/** Sums up a verification that has found no error, in one sentence. */
+export function describeVerdict({ report, cached }: VerifiedOutput, colours: Colours): string {
+  if (report === undefined || gradeOf(report) === "not verified")
+    return "not verified: no run was compared with the original.";
+  const { runs, workloads } = report;
+  const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
+  return wrap(
+    `${colours.green(gradeOf(report))}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`,
+  );
 }

@@ -9,7 +9,6 @@ import {
   type Log,
   NodeRuntime,
   type SystemDefinition,
-  requireCurrent,
   takeDataDirectory,
   ALL_PARTS,
   usageOf,
@@ -76,7 +75,6 @@ export async function runInMemory(system: SystemDefinition, options: RunOptions 
   takeThread("process");
   const clients = options.clients ?? RUN_DEFAULTS.clients;
   const layout = { rewritten: system.rewritten, ...options, clients };
-  requireCurrent(layout.rewritten);
   const deployment = deploy(system, layout);
   const load = { clients: issuingInstances(deployment).length, inflight: options.inflight ?? RUN_DEFAULTS.inflight };
   const data = await takeDataDirectory(deployment, options.data);

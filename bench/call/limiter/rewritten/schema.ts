@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/call/limiter/riven.plan.ts": "23eda790828bc9bb",
-      "bench/call/limiter/protocol.ts": "7d228984b8944b07",
-    },
+    "riven": "0.1.0",
+    "module": "bench/call/limiter/riven.plan.ts",
+    "folder": "bench/call/limiter/rewritten",
+    "digest": "b377fc0e33268133"
   },
   "roles": {
     "Caller": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -97,4 +96,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "LayeredLimiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum 759e042d
+// riven checksum af4cb49c

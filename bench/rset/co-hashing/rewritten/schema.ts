@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/co-hashing/riven.plan.ts": "0882759b716fc8ae",
-      "bench/rset/co-hashing/protocol.ts": "d74ef8817380b62a",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
+    "riven": "0.1.0",
+    "module": "bench/rset/co-hashing/riven.plan.ts",
+    "folder": "bench/rset/co-hashing/rewritten",
+    "digest": "41147ab2f0c8fe02"
   },
   "roles": {
     "Client": {
@@ -121,4 +119,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum e0303f77
+// riven checksum e4ea9605

@@ -9,14 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/dependencies/riven.plan.ts": "962fa5fb6e025052",
-      "bench/rset/dependencies/protocol.ts": "feffd2516260537f",
-      "bench/rset/hash.ts": "4feb70dfff51f8c0",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
-    },
+    "riven": "0.1.0",
+    "module": "bench/rset/dependencies/riven.plan.ts",
+    "folder": "bench/rset/dependencies/rewritten",
+    "digest": "01663e66d8b64d8a"
   },
   "roles": {
     "Client": {
@@ -141,4 +137,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum a2e4ae4e
+// riven checksum a0e41d6b

@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/functional/riven.plan.ts": "7bce1f2fc2d72547",
-      "bench/rset/functional/protocol.ts": "c8e8bc087d01a4c3",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
+    "riven": "0.1.0",
+    "module": "bench/rset/functional/riven.plan.ts",
+    "folder": "bench/rset/functional/rewritten",
+    "digest": "7087b79ee32f8d6f"
   },
   "roles": {
     "Client": {
@@ -69,4 +67,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
-// riven checksum adf32343
+// riven checksum 3ccf0a4f

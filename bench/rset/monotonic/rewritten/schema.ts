@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/monotonic/riven.plan.ts": "4883362353cbc2f0",
-      "bench/rset/monotonic/protocol.ts": "d9a993b7f9787873",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
+    "riven": "0.1.0",
+    "module": "bench/rset/monotonic/riven.plan.ts",
+    "folder": "bench/rset/monotonic/rewritten",
+    "digest": "a3c5b957acd7391d"
   },
   "roles": {
     "Client": {
@@ -138,4 +136,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum 73a2277f
+// riven checksum 09bf7f6b

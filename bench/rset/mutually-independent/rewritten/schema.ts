@@ -9,12 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/mutually-independent/riven.plan.ts": "cec67a0fadca70c7",
-      "bench/rset/mutually-independent/protocol.ts": "d74ef8817380b62a",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-    },
+    "riven": "0.1.0",
+    "module": "bench/rset/mutually-independent/riven.plan.ts",
+    "folder": "bench/rset/mutually-independent/rewritten",
+    "digest": "668e694478f6357c"
   },
   "roles": {
     "Client": {
@@ -121,4 +119,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 5bf9fbed
+// riven checksum a8481e66

@@ -9,13 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "bench/rset/partial/riven.plan.ts": "533ed677c3f1be11",
-      "bench/rset/partial/protocol.ts": "550239a797b91811",
-      "bench/rset/cipher.ts": "6cd46f18cdc78f74",
-      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
-    },
+    "riven": "0.1.0",
+    "module": "bench/rset/partial/riven.plan.ts",
+    "folder": "bench/rset/partial/rewritten",
+    "digest": "8c92472ee6079f5b"
   },
   "roles": {
     "Client": {
@@ -143,4 +140,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 180f51ae
+// riven checksum c2fbbc5a

@@ -34,7 +34,7 @@ export function operationsOn(project: Project, progress: Progress): Operations {
     generate() {
       progress.report("Generating the components");
       const { diagnostics, files } = engine.check(FOLDER);
-      return { diagnostics: diagnostics.map(withDefaults), files: files.filter(({ path }) => !path.endsWith(".map")) };
+      return { diagnostics: diagnostics.map(withDefaults), files: files.filter(({ path }) => path.endsWith(".ts")) };
     },
     async draw() {
       if (analysePrecisely() === undefined) return undefined;

@@ -3,14 +3,13 @@ import * as parser from "@babel/parser";
 import * as mapping from "@jridgewell/trace-mapping";
 import { ts } from "ts-morph";
 import { bindModule } from "../../../../plugin/loader/bindModule.ts";
-import { markCurrent } from "../../../../plugin/loader/markCurrent.ts";
 import { requirable } from "../node/builtins.ts";
 
 requirable.set("@babel/parser", parser).set("@jridgewell/trace-mapping", mapping);
 
 /** Returns the body of a function of `exports`, `require` and `$importMeta`. */
 export function transpile(text: string, path: string): string {
-  const { outputText: plain, diagnostics: [error] = [] } = ts.transpileModule(markCurrent(text), {
+  const { outputText: plain, diagnostics: [error] = [] } = ts.transpileModule(text, {
     compilerOptions: { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, removeComments: true },
     reportDiagnostics: true,
   });

@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/faults/leases/riven.plan.ts": "a5feda0d921ccf30",
-      "test/faults/leases/protocol.ts": "eb076b7a4411209b",
-    },
+    "riven": "0.1.0",
+    "module": "test/faults/leases/riven.plan.ts",
+    "folder": "test/faults/leases/rewritten",
+    "digest": "f59cd4dbd59fa4e4"
   },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -81,4 +80,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum 556c635a
+// riven checksum 267773fc

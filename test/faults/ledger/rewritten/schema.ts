@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/faults/ledger/riven.plan.ts": "d1eea9d46b9d7216",
-      "test/faults/ledger/protocol.ts": "2a5c55de87435dcf",
-    },
+    "riven": "0.1.0",
+    "module": "test/faults/ledger/riven.plan.ts",
+    "folder": "test/faults/ledger/rewritten",
+    "digest": "f77257c996907d4e"
   },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -71,4 +70,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
   "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };
-// riven checksum c042f4fc
+// riven checksum d4d5ae8c

@@ -9,10 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/bank/services.ts": "234336b948abbf6b",
-    },
+    "riven": "0.1.0",
+    "module": "test/runtime/threads/bank/services.ts",
+    "folder": "test/runtime/threads/bank/rewritten",
+    "digest": "6c52938005aecb4b"
   },
   "roles": {
     "Bank": {
@@ -177,4 +177,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum d09715a0
+// riven checksum 2bbbcfe4

@@ -9,10 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/deeds/services.ts": "b43f9c2eb882247b",
-    },
+    "riven": "0.1.0",
+    "module": "test/runtime/threads/deeds/services.ts",
+    "folder": "test/runtime/threads/deeds/rewritten",
+    "digest": "c7f59e5c05094fb3"
   },
   "roles": {
     "Chain": {
@@ -131,4 +131,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum 0bd6331f
+// riven checksum 54b8e193

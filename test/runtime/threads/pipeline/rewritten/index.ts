@@ -14,14 +14,9 @@ const rewritten: RewrittenSystem = {
   roles: [],
   routing,
   schema,
-  sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/pipeline/protocol.ts": "1713ae92dbe8235c",
-    },
-  },
+  sources: schema.sources,
 };
 
 export { schema };
 export default rewritten;
-// riven checksum 03adfaee
+// riven checksum dd12bc51

@@ -8,6 +8,12 @@ import type { ProtocolSchema } from "riven/runtime";
 
 // prettier-ignore
 export const schema: ProtocolSchema = {
+  sources: {
+    "riven": "0.1.0",
+    "module": "test/runtime/threads/pipeline/protocol.ts",
+    "folder": "test/runtime/threads/pipeline/rewritten",
+    "digest": "69cdd92a9cb83e69"
+  },
   "roles": {
     "Client": {
       "external": true,
@@ -50,4 +56,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Producer.produce": ["frozen"], "Producer.confirm": ["frozen"], "Consumer.consume": ["frozen"]}
 };
-// riven checksum 333feb6f
+// riven checksum 428945e1

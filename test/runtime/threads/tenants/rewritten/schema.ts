@@ -9,11 +9,10 @@ import type { ProtocolSchema } from "riven/runtime";
 // prettier-ignore
 export const schema: ProtocolSchema = {
   sources: {
-    stack: new Error().stack,
-    digests: {
-      "test/runtime/threads/tenants/riven.plan.ts": "0ba11f2ff3f849e6",
-      "test/runtime/threads/tenants/protocol.ts": "8328f9bf0e1fe4a7",
-    },
+    "riven": "0.1.0",
+    "module": "test/runtime/threads/tenants/riven.plan.ts",
+    "folder": "test/runtime/threads/tenants/rewritten",
+    "digest": "381ed84d934fdf52"
   },
   "roles": {
     "Client": {
@@ -117,4 +116,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 3e784b99
+// riven checksum 7caa215d

@@ -1,0 +1,48 @@
+/** Emits `manifest.json`, against which runtime/system/requireCurrent.ts compares the disk. */
+import { existsSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { digestOfText, MANIFEST_FILE, type BuildManifest, type Manifest } from "../../decorators/manifest.ts";
+import type { BuiltSources } from "../../decorators/schema.ts";
+import { VERSION } from "../../decorators/version.ts";
+import { nearestConfig } from "../frontend/config/nearestConfig.ts";
+import { modulesReached } from "../frontend/project/modulesReached.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
+import { isProjectImport } from "../frontend/syntax/source/isProjectImport.ts";
+import { relativePath } from "../frontend/syntax/source/relativePath.ts";
+import { withBaseConfigs } from "../link/configurations.ts";
+import type { Protocol } from "../model/protocol.ts";
+import type { EmittedFile } from "./text/emittedFile.ts";
+
+export interface BuildInputs {
+  readonly manifest: Manifest;
+  /** The reference to the manifest that `schema.ts` holds. */
+  readonly sources: BuiltSources;
+}
+
+/**
+ * Returns undefined for a project in memory, which has no files to compare.
+ *
+ * @param folder The output folder, whose files cannot contain their own digests.
+ */
+export function identifyInputs(open: OpenProject, { roles }: Protocol, folder: string): BuildInputs | undefined {
+  if (!existsSync(open.folder)) return undefined;
+  const pathOf = (file: string): string => relativePath(posix.join(open.root, folder), file);
+  const sources = roles.flatMap(({ file }) => open.fileAt(posix.join(open.root, file)) ?? []);
+  const follows = (specifier: string, file: string): boolean =>
+    isProjectImport(specifier, file) && !relativePath(open.root, file).startsWith(`${folder}/`);
+  const modules = [...modulesReached({ ...open, sources }, follows).keys()];
+  const configs = withBaseConfigs(nearestConfig(open.folder));
+  const manifest = {
+    riven: VERSION,
+    inputs: Object.fromEntries(modules.map(({ fileName, text }) => [pathOf(fileName), digestOfText(text)])),
+    configuration: Object.fromEntries(configs.map((file) => [pathOf(file), digestOfText(readFileSync(file, "utf8"))])),
+  };
+  const module = relativePath(open.root, modules[0]?.fileName ?? open.folder);
+  return { manifest, sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)) } };
+}
+
+export function emitManifest({ manifest, sources }: BuildInputs, files: readonly EmittedFile[]): EmittedFile {
+  const outputs = files.map(({ path }) => posix.basename(path)).sort();
+  const whole: BuildManifest = { digest: sources.digest, ...manifest, outputs };
+  return { path: `${sources.folder}/${MANIFEST_FILE}`, text: `${JSON.stringify(whole, undefined, 2)}\n` };
+}

@@ -1,0 +1,64 @@
+/** Keeps the program of worker threads in a folder, with the manifest by which a later start finds it current. */
+import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
+import { isRivenFile } from "../loader/bindModule.ts";
+import { writeProgram } from "./link.ts";
+import { linkWorker, type WorkerModules } from "./linkWorker.ts";
+
+/**
+ * @param mustBeAnalysed Writes nothing, and returns false, if the program has a source that the build has not seen. A
+ *   new `helper.ts` beside `helper/index.ts` changes no digest.
+ */
+export async function cacheWorker(
+  modules: WorkerModules,
+  { outfile, conditions }: { readonly outfile: string; readonly conditions: readonly string[] },
+  mustBeAnalysed: boolean,
+): Promise<boolean> {
+  const output = modules.rewritten && dirname(modules.rewritten);
+  // An edit of a module that only declares types changes the schema, and so needs a build too.
+  const analysed = output === undefined ? [] : filesOfBuild(output);
+  const isUnanalysed = (path: string): boolean =>
+    /\.[cm]?ts$/.test(path) && !isRivenFile(path) && !analysed.includes(path);
+  // Another process may be loading the present files. The draft is as deep as they are, so its source map fits.
+  const draft = mkdtempSync(`${dirname(outfile)}-`);
+  try {
+    const begun = statSync(draft).ctimeMs;
+    const name = basename(outfile);
+    const options = { outfile: join(draft, name), conditions };
+    const program = await linkWorker(modules, options);
+    if (mustBeAnalysed && program.inputs.some(isUnanalysed)) return false;
+    writeProgram(program, options);
+    const manifest = recordInputs([...program.inputs, ...program.lookups(), ...analysed], begun);
+    writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify(manifest));
+    for (const file of [`${name}.map`, name, MANIFEST_FILE])
+      renameSync(join(draft, file), join(dirname(outfile), file));
+    return true;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Tests whether the `rewritten/` folder `output` is a current build of a module. It decides without the compiler, so
+ * that a deployment starts without loading that, and a build with `--no-verify` is not repeated.
+ *
+ * @param cache The folder of the previous program.
+ */
+export function isBuilt(module: string, output: string, cache: string): boolean {
+  const manifest = readManifest(output);
+  const isWhole = manifest?.outputs?.every((name) => existsSync(join(output, name))) === true;
+  const previous = readManifest(cache);
+  const changed = previous === undefined ? [] : listChanges(previous, cache);
+  const covered = filesOfBuild(output);
+  // The manifest of a build would miss a new version of a package.
+  const isCovered = (path: string): boolean => covered.includes(path) || dirname(path) === output;
+  return isWhole && isCurrent(manifest, output) && [module, ...changed].every(isCovered);
+}
+
+/** Lists the absolute paths of a build's manifest, and of the files that it names. */
+function filesOfBuild(output: string): readonly string[] {
+  const { inputs = {}, configuration = {}, outputs = [] } = readManifest(output) ?? {};
+  const paths = [MANIFEST_FILE, ...Object.keys({ ...inputs, ...configuration }), ...outputs];
+  return paths.map((path) => resolve(output, path));
+}

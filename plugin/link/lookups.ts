@@ -1,0 +1,34 @@
+/** Lists the files that decide what a program holds, although they are no part of it. Many of them do not exist. */
+import { existsSync } from "node:fs";
+import { isBuiltin } from "node:module";
+import { join, resolve } from "node:path";
+import { withAncestors } from "../../decorators/manifest.ts";
+import { withBaseConfigs } from "./configurations.ts";
+
+const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"];
+
+/**
+ * Lists the files that decide what an import stands for, with their symbolic links unresolved. pnpm upgrades a package
+ * by changing such a link, and leaves the earlier files in place.
+ */
+export function lookupsOfImport(specifier: string, folder: string): readonly string[] {
+  if (isBuiltin(specifier)) return [];
+  if (specifier.startsWith(".")) {
+    const path = resolve(folder, specifier);
+    const stems = /\.[cm]?[jt]sx?$/.test(path) ? [path.replace(/\.\w+$/, "")] : [path, join(path, "index")];
+    return stems.flatMap((stem) => EXTENSIONS.map((extension) => `${stem}.${extension}`));
+  }
+  const name = /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
+  return withAncestors(folder).map((ancestor) => join(ancestor, "node_modules", name, "package.json"));
+}
+
+/** Lists the files that decide how the modules of a folder are compiled. */
+export function lookupsOfFolder(folder: string): readonly string[] {
+  return [...upToNearest("package.json", folder), ...upToNearest("tsconfig.json", folder).flatMap(withBaseConfigs)];
+}
+
+function upToNearest(name: string, folder: string): readonly string[] {
+  const paths = withAncestors(folder).map((ancestor) => join(ancestor, name));
+  const nearest = paths.findIndex((path) => existsSync(path));
+  return nearest < 0 ? paths : paths.slice(0, nearest + 1);
+}

@@ -1,0 +1,69 @@
+/** Whatever keeps compiled code must notice an edit of any file in the chain of `extends`. */
+import { mkdirSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { ts } from "ts-morph";
+import { listChanges, readManifest } from "../../../decorators/manifest.ts";
+import { cacheWorker } from "../../../plugin/link/cacheWorker.ts";
+import { withBaseConfigs } from "../../../plugin/link/configurations.ts";
+import { BuiltProtocols } from "../../../plugin/transformer/builtProtocols.ts";
+import { createJestTransformer } from "../../../plugin/transformer/jest.ts";
+import { temporaryDirectory } from "../../../runtime/index.ts";
+import { writeFiles } from "../../support/writeFiles.ts";
+
+const directory = temporaryDirectory("riven-configurations-");
+const root = realpathSync(directory.path);
+const shop = join(root, "app/src/shop.ts");
+const setBase = (useDefineForClassFields: boolean): void =>
+  writeFiles(root, { "base.json": { compilerOptions: { useDefineForClassFields } } });
+
+beforeEach(() => {
+  writeFiles(root, {
+    "app/src/shop.ts": "export class Shop { price?: number; }",
+    "app/tsconfig.json": `\uFEFF{ // "extends": "./commented",
+      "compilerOptions": { "paths": { "@/*": ["./src/*"], }, }, /* the rest */
+      "extends": ["../middle", "plain", "plain/strict", "field", "@shared/exported/node",],
+    }`,
+    "middle.json": { extends: "./base.json" },
+    "node_modules/plain/package.json": { name: "plain" },
+    "node_modules/plain/tsconfig.json": {},
+    "node_modules/plain/strict.json": {},
+    "node_modules/field/package.json": { name: "field", tsconfig: "own.json" },
+    "node_modules/field/own.json": {},
+    "node_modules/@shared/exported/package.json": { exports: { "./node": "./configs/node20.json" } },
+    "node_modules/@shared/exported/configs/node20.json": {},
+  });
+  setBase(true);
+});
+afterAll(() => directory.release());
+
+it("finds the files that TypeScript reads", () => {
+  const config = join(root, "app/tsconfig.json");
+  const source = ts.readJsonConfigFile(config, (file) => ts.sys.readFile(file));
+  ts.parseJsonSourceFileConfigFileContent(source, ts.sys, join(root, "app"));
+  expect(source.extendedSourceFiles).toHaveLength(6);
+  expect(withBaseConfigs(config).toSorted()).toEqual([config, ...(source.extendedSourceFiles ?? [])].sort());
+});
+
+it("makes the threads' program stale after an edit of a base", async () => {
+  const cache = join(root, "cache");
+  mkdirSync(cache);
+  await cacheWorker(
+    { roles: [shop], rewritten: undefined },
+    { outfile: join(cache, "w.mjs"), conditions: [] },
+    false,
+  );
+  const manifest = readManifest(cache);
+  expect(manifest && listChanges(manifest, cache)).toEqual([]);
+  setBase(false);
+  expect(manifest && listChanges(manifest, cache)).toEqual([join(root, "base.json")]);
+});
+
+it("changes Jest's cache key after an edit of a base", () => {
+  const transformer = createJestTransformer(new BuiltProtocols(() => []));
+  const options = { configString: "", instrument: false, supportsStaticESM: false };
+  const key = (): string => transformer.getCacheKey(readFileSync(shop, "utf8"), shop, options);
+  const before = key();
+  expect(key()).toBe(before);
+  setBase(false);
+  expect(key()).not.toBe(before);
+});

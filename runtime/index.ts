@@ -1,7 +1,8 @@
 /** Tools import the runtime only through this file, which loads all of it. `riven/runtime` is entry/index.ts. */
 export { ALL_PARTS } from "./embedded/allParts.ts";
 export type { SchedulerOptions, TimerClock } from "./host/interfaces/asyncPart.ts";
-export { certifiedId, Clients, connect } from "./tcp/process/connect.ts";
+export { certifiedId, connect } from "./tcp/process/connect.ts";
+export { Clients } from "./tcp/process/clients.ts";
 export {
   checkClusterFile,
   CLUSTER_FILE,
@@ -180,7 +181,7 @@ export {
   printLogical,
   unlistedInstance,
 } from "./wire/address.ts";
-export type { HandlerOf, PayloadOf, ReplyOf } from "./client/client.ts";
+export type { HandlerOf, PayloadOf, ReplyOf } from "./client/clientTypes.ts";
 export { nextTurn } from "./wire/asyncContext.ts";
 export { decodePayload } from "./wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./wire/codec/output.ts";

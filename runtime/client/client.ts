@@ -10,12 +10,10 @@
  */
 import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { Arguments } from "../../decorators/references.ts";
-import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { LONGEST_TIMEOUT } from "../system/lifetime.ts";
 import { roleOf } from "../wire/routing/roleHandlers.ts";
 import { callsApplication } from "../system/callsApplication.ts";
-import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import type { DeployedHandler, Deployment } from "../system/deployment.ts";
 import { rejectionTo } from "../system/rejectionTo.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { CallerContext, inContextOf, inEmptyContext } from "../wire/asyncContext.ts";
@@ -24,9 +22,10 @@ import type { Message } from "../wire/message.ts";
 import { describeReset, type Reset } from "../wire/transport.ts";
 import { CallTable } from "./callTable.ts";
 import { ClientOutbox, takesSeveral, type ClientEndpoint } from "./clientOutbox.ts";
+import type { ClientRuntime } from "./clientRuntime.ts";
+import type { Answer, CallOptions, Client, HandlerOf, Remote, SendOptions } from "./clientTypes.ts";
 import { Deadlines } from "./deadlines.ts";
 import { PendingCall, type Completion } from "./pendingCall.ts";
-import { deployProxies } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
 import { targetOf } from "../system/targets.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
@@ -44,177 +43,14 @@ export class NotSent extends Error {
   override readonly name = "NotSent";
 }
 
-/** The names of a role's methods. */
-export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
-  string];
-
-/**
- * The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class.
- */
-type Receiver<R> = RoleClass<R> & { readonly name: string };
-
-/** The payload type of a handler, or the list of its arguments if it takes several. */
-export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer P) => unknown
-  ? OneOrAll<Arguments<P>>
-  : never;
-
-type OneOrAll<P extends readonly unknown[]> = P extends readonly [unknown?] ? P[0] : P;
-
-/**
- * A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise.
- */
-export type Remote<R> = {
-  readonly [H in HandlerOf<R>]: R[H] extends (...parameters: infer P) => infer Result
-    ? (...values: Arguments<P>) => Promise<Awaited<Result>>
-    : never;
-};
-
-/** The value with which a handler replies. */
-export type ReplyOf<R, H extends keyof R> = R[H] extends (...args: never[]) => infer Result ? Awaited<Result> : never;
-
-/** A message to a client of role `C`. `kind` is the name of its handler, and narrows the payload. */
-export type Answer<C, A extends keyof C> = {
-  [K in A]: { readonly kind: K; readonly payload: PayloadOf<C, K>; readonly from: LogicalAddress };
-}[A];
-
-/** Limits how long a client waits. */
-export interface SendOptions {
-  /** In milliseconds. @defaultValue The deadline of an `@Ask` handler, and otherwise 10000. */
-  readonly deadline?: number | undefined;
-  /** Ends the wait early. The error's `cause` is then the signal's reason. */
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Describes the answer that a call waits for. */
-export interface CallOptions<A extends string, Key extends PropertyKey> extends SendOptions {
-  /** The messages that can answer the call. The first match resolves it. */
-  readonly answers: readonly A[];
-  /** The property, or properties, that an answer has in common with the payload. Pending calls must differ in it. */
-  readonly by: Key | readonly Key[];
-  /**
-   * Sends the message again at this interval, in milliseconds. Set it only if the protocol recognises a repeated
-   * message, because each copy is a separate input.
-   */
-  readonly resend?: number | undefined;
-}
-
-/**
- * One node of the external role `C`. The classes of the protocol supply all types.
- *
- * @example
- * const options = { answers: ["counted"], by: "id", deadline: 2000 } as const;
- * const { payload } = await client.call(Server, "server-1", "increment", { id: "r1", name: "visits" }, options);
- */
-export interface Client<C> {
-  /** The id that handlers see as `from.id`. */
-  readonly id: string;
-  /** Lists the ids of a role's nodes. */
-  nodes(role: RoleClass): readonly string[];
-  /**
-   * Returns an object with the handlers of a node as methods. One with `@Ask` acts like {@link ask}, and one with `@On`
-   * like {@link send}.
-   *
-   * @param options Applies to every call.
-   * @example
-   * const locks = client.at(Locks, "locks");
-   * if (await locks.lock("printer", 30)) await locks.unlock("printer");
-   */
-  at<R extends object>(role: Receiver<R>, id: string, options?: SendOptions): Remote<R>;
-  /**
-   * Calls an `@Ask` handler, and waits for its reply.
-   *
-   * @throws NotSent or OutcomeUnknown; or, if the handler threw, a copy of its error.
-   * @example
-   * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
-   */
-  ask<R extends object, H extends HandlerOf<R>>(
-    role: Receiver<R>,
-    id: string,
-    handler: H,
-    payload: PayloadOf<R, H>,
-    options?: SendOptions,
-  ): Promise<ReplyOf<R, H>>;
-  /**
-   * Answers the requests to one of the `asks` of this client's role. `reply` is ordinary application code, and may
-   * await anything. Without it, requests are rejected. Returns a function that removes it.
-   *
-   * @example
-   * bank.answer("charge", async ({ account, cents }) => ({ ok: await gateway.charge(account, cents) }));
-   */
-  answer<A extends HandlerOf<C>>(
-    kind: A,
-    reply: (payload: PayloadOf<C, A>, from: LogicalAddress) => ReplyOf<C, A> | Promise<ReplyOf<C, A>>,
-  ): () => void;
-  /**
-   * Sends a message and waits for another message that answers it.
-   *
-   * @throws NotSent or OutcomeUnknown
-   */
-  call<R extends object, H extends HandlerOf<R>, A extends HandlerOf<C>>(
-    role: Receiver<R>,
-    id: string,
-    handler: H,
-    payload: PayloadOf<R, H>,
-    options: CallOptions<A, keyof PayloadOf<R, H> & keyof PayloadOf<C, NoInference<A>>>,
-  ): Promise<Answer<C, A>>;
-  /**
-   * Sends a message, and resolves when it has received credit. Awaiting the result keeps a producer from outrunning the
-   * system; it does not show that the message was handled.
-   *
-   * @throws NotSent
-   */
-  send<R extends object, H extends HandlerOf<R>>(
-    role: Receiver<R>,
-    id: string,
-    handler: H,
-    payload: PayloadOf<R, H>,
-    options?: SendOptions,
-  ): Promise<void>;
-  /** Calls `listener` for every message of one kind, including answers to calls. Returns a function that removes it. */
-  on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
-  /**
-   * Calls `listener` when messages to or from a node may be lost. One of its processes has `restarted` without its
-   * volatile state, had `disconnected` this client for being slow or absent, or one end has `dropped` messages
-   * that it could not handle. Returns a function that removes the listener.
-   *
-   * @example
-   * client.onReset(({ id }) => void client.send(Feed, id, "subscribe", { topic }).catch(console.error));
-   */
-  onReset(listener: (node: LogicalAddress, reason: "restarted" | "disconnected" | "dropped") => void): () => void;
-  /** Rejects the pending calls, and disconnects. */
-  close(): Promise<void>;
-}
-
-/** `NoInfer`, for TypeScript before 5.4. */
-type NoInference<T> = [T][T extends unknown ? 0 : never];
-
-/** A client's runtime, on a transport that may hold messages back. */
+/** The runtime of a client, and what its owner knows about the servers. */
 export interface Carrier {
-  readonly runtime: NodeRuntime;
-  /** True if the servers are threads. */
-  readonly carriesAttachments?: boolean | undefined;
-  /** Removes a message that has not received credit. Returns false if it has. */
-  withdraw(message: Message): boolean;
+  readonly runtime: ClientRuntime;
   /** Returns the reason why there is no connection to an instance. */
   explain?(instance: DeployedInstance): string | undefined;
   /** Is told when the client begins to have pending calls, and when it has none left. */
   onBusy?(isBusy: boolean): void;
   close(): Promise<void>;
-}
-
-export type CreateCarrier = (hooks: CarrierHooks) => Carrier;
-
-/** The means by which a carrier's transport cooperates with its client. */
-export interface CarrierHooks {
-  /** The deployment with which the runtime must be created. */
-  readonly deployment: Deployment;
-  /** Must be called when a message will never be sent. */
-  readonly onRefused: (message: Message, reason: string) => void;
-  /** Must be called when a message can no longer be withdrawn. */
-  readonly onAdmitted: (message: Message) => void;
-  readonly onReset: (reset: Reset) => void;
-  /** Must be called when messages to or from a node have arrived, and were not handled. */
-  readonly onDropped: (node: LogicalAddress) => void;
 }
 
 interface Received {
@@ -247,6 +83,7 @@ const DEADLINE_MILLISECONDS = 10_000;
 const TRACED_CALLS = 1000;
 
 export class ApplicationClient<C> implements Client<C> {
+  readonly role: string;
   readonly id: string;
   #self!: DeployedInstance;
   #deployment!: Deployment;
@@ -268,23 +105,27 @@ export class ApplicationClient<C> implements Client<C> {
   #failure: Error | undefined;
 
   /** @param self The only instance of the client's node. */
-  constructor(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier) {
+  constructor(self: DeployedInstance, carrier: Carrier) {
+    this.role = self.role;
     this.id = self.id;
-    this.move(deployment, self, createCarrier);
+    this.move(self, carrier);
   }
 
   /** Continues on a new carrier. The messages that have not left follow the new deployment's routes, in their order. */
-  move(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier): void {
+  move(self: DeployedInstance, carrier: Carrier): void {
+    const { runtime } = carrier;
+    const { deployment } = runtime;
     this.#self = self;
     this.#deployment = deployment;
     this.#recordsContexts = callsApplication(deployment);
-    this.#carrier = createCarrier({
-      deployment: deployProxies({
-        deployment,
-        // Listeners must run outside the activation, because they may send. Fake timers would hold `queueMicrotask`.
-        onMessage: (_, kind, payload, from) =>
-          void Promise.resolve().then(() => this.#receive({ kind, payload, from })),
-      }),
+    this.#carrier = carrier;
+    this.#outbox = new ClientOutbox(deployment, self, runtime.transport.carriesAttachments === true);
+    runtime.attach(self, {
+      onMessage: (message) => {
+        if (message.ask === undefined) this.#receiveMessage(message);
+        else if (isResumption(message.handler)) this.#receiveReply(message);
+        else void inContextOf(message.cause, () => this.#reply(message));
+      },
       onRefused: (message, reason) => {
         if (message instanceof PendingCall) this.#refuse(message, reason);
       },
@@ -294,11 +135,6 @@ export class ApplicationClient<C> implements Client<C> {
       onReset: (reset) => this.#reset(reset),
       onDropped: (node) => this.#announceLoss(node, "dropped"),
     });
-    this.#outbox = new ClientOutbox(deployment, self, this.#carrier.carriesAttachments === true);
-    this.#carrier.runtime.onAsk = (message) => {
-      if (isResumption(message.handler)) this.#receiveReply(message);
-      else this.#receiveRequest(message);
-    };
     for (const call of this.#pendingCalls()) {
       const payload = call.route.codec.read(call, false);
       const routed = this.#outbox.endpointOf(call.destination, call.route.message).route(payload);
@@ -332,7 +168,7 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   answer(kind: string, reply: Listener): () => void {
-    if (this.#askOf(this.#self.role, kind) === undefined)
+    if (this.#ownHandler(kind)?.ask === undefined)
       throw new Error(
         `${kind} is not among the asks of ${this.#self.role}: @Role({ external: true, asks: ["${kind}"] }).`,
       );
@@ -354,6 +190,33 @@ export class ApplicationClient<C> implements Client<C> {
 
   send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
     return this.#request(calleeOf(role, id, handler), payload, "credit", options) as Promise<void>;
+  }
+
+  /**
+   * Sends a whole payload for a relay, or returns the reason why it is invalid. A one-way message waits for credit
+   * without a deadline.
+   */
+  relay(
+    to: LogicalAddress,
+    handler: string,
+    payload: unknown,
+    onOutcome: (outcome: Outcome, call: PendingCall) => void,
+  ): string | undefined {
+    const endpoint = this.#outbox.endpointOf(to, handler);
+    const [completion, deadline] = endpoint.replies ? ["reply" as const] : ["credit" as const, Infinity];
+    // Listeners get their messages in a reaction too, so the order of arrival is kept.
+    const report = (outcome: Outcome): void =>
+      void Promise.resolve().then(() => onOutcome(outcome, call as PendingCall));
+    const resolve = (value: unknown): void => report({ value });
+    const call = this.#begin(endpoint, payload, completion, { deadline }, resolve, (error) => report({ error }));
+    return typeof call === "string" ? call : undefined;
+  }
+
+  /** Tests whether a process that is connected still has to reply. */
+  awaitsReply(): boolean {
+    const { transport } = this.#carrier.runtime;
+    const calls = this.#pending.list();
+    return calls.some(({ ask, destination }) => ask !== undefined && transport.isDisconnected?.(destination) !== true);
   }
 
   on(kind: string, listener: Listener): () => void {
@@ -393,28 +256,42 @@ export class ApplicationClient<C> implements Client<C> {
       if (signal?.aborted === true) throw refusalOf(callee, "it was aborted", signal.reason);
       if (this.#failure !== undefined) throw refusalOf(callee, this.#failure.message, this.#failure);
       const endpoint = this.#endpointOf(callee);
-      const payload = endpoint.payloadOf(given);
-      const routed = this.#findProblem(options) ?? endpoint.route(payload);
-      if (typeof routed === "string") throw refusalOf(callee, routed);
-      const ask = completion === "reply" ? routed.handler.ask : undefined;
-      if (completion === "reply" && ask === undefined) throw refusalOf(callee, "the handler is not marked @Ask()");
-      const slots = completion === "answer" ? this.#answerSlotsOf(options, payload) : undefined;
-      if (typeof slots === "string") throw refusalOf(callee, slots);
-
-      const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
-      const id = this.#pending.nextId();
-      const call = new PendingCall(id, this.#called++, this.#self.node, routed, completion, deadline, resolve, reject);
-      this.#pending.add(call);
-      // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
-      if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
-      if (this.#recordsContexts) call.cause = new CallerContext();
-      if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
-      this.#deadlines.add(call);
-      call.startSpan();
-      if (signal !== undefined) this.#abortOn(signal, call);
-      if (slots !== undefined) this.#awaitAnswer(call, slots, options.resend);
-      this.#transmit(call);
+      const call = this.#begin(endpoint, endpoint.payloadOf(given), completion, options, resolve, reject);
+      if (typeof call === "string") throw refusalOf(callee, call);
     });
+  }
+
+  /** Sends a message, or returns the reason why it cannot be sent. */
+  #begin(
+    endpoint: ClientEndpoint,
+    payload: unknown,
+    completion: Completion,
+    options: AnyOptions,
+    resolve: (value: unknown) => void,
+    reject: (error: unknown) => void,
+  ): PendingCall | string {
+    const routed = this.#findProblem(options) ?? endpoint.route(payload);
+    if (typeof routed === "string") return routed;
+    const ask = completion === "reply" ? routed.handler.ask : undefined;
+    if (completion === "reply" && ask === undefined) return "the handler is not marked @Ask()";
+    const slots = completion === "answer" ? this.#answerSlotsOf(options, payload) : undefined;
+    if (typeof slots === "string") return slots;
+
+    const { signal, deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
+    const id = this.#pending.nextId();
+    const call = new PendingCall(id, this.#called++, this.#self.node, routed, completion, deadline, resolve, reject);
+    this.#pending.add(call);
+    // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
+    if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
+    if (this.#recordsContexts) call.cause = new CallerContext();
+    if (this.#pending.size === 1) this.#carrier.onBusy?.(true);
+    this.#deadlines.add(call);
+    const spans = this.#carrier.runtime.parts.spans();
+    if (spans !== undefined) call.startSpan(spans);
+    if (signal !== undefined) this.#abortOn(signal, call);
+    if (slots !== undefined) this.#awaitAnswer(call, slots, options.resend);
+    this.#transmit(call);
+    return call;
   }
 
   #endpointOf(callee: Callee): ClientEndpoint {
@@ -459,7 +336,7 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   #send(message: Message): void {
-    this.#carrier.runtime.send(this.#self, [message]);
+    this.#carrier.runtime.send(this.#self, message);
   }
 
   #admit(call: PendingCall): void {
@@ -498,7 +375,7 @@ export class ApplicationClient<C> implements Client<C> {
     if (!this.#pending.delete(call)) return;
     if (this.#pending.size === 0) this.#carrier.onBusy?.(false);
     this.#deadlines.delete(call);
-    if (call.awaitsCredit && !this.#carrier.withdraw(call)) this.#carrier.runtime.fences?.withdraw(call);
+    if (call.awaitsCredit) this.#carrier.runtime.withdraw(call);
     call.settle(outcome);
   }
 
@@ -517,17 +394,13 @@ export class ApplicationClient<C> implements Client<C> {
     this.#settle(call, { error });
   }
 
-  #askOf(role: string, handler: string): DeployedAsk | undefined {
-    return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
-  }
-
-  #receiveRequest(request: Message): void {
-    void inContextOf(request.cause, () => this.#reply(request));
+  #ownHandler(name: string): DeployedHandler | undefined {
+    return this.#deployment.roles.get(this.role)?.handlers.get(name);
   }
 
   async #reply(message: Message): Promise<void> {
     const { handler, from, ask: address } = message;
-    const route = this.#deployment.roles.get(this.#self.role)?.handlers.get(handler);
+    const route = this.#ownHandler(handler);
     const role = this.#deployment.roles.get(from.role);
     const self = this.#self.node;
     if (route?.ask === undefined || address === undefined || role === undefined) return;
@@ -552,8 +425,7 @@ export class ApplicationClient<C> implements Client<C> {
     if (answers.length === 0) return "the call lists no answers";
     const slots: AnswerSlot[] = [];
     for (const kind of answers) {
-      if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
-        return `${this.#self.role} has no message ${kind}`;
+      if (this.#ownHandler(kind) === undefined) return `${this.#self.role} has no message ${kind}`;
       const tables = this.#tables.get(kind) ?? new Map<string, AnswerTable>();
       const table = tables.get(names) ?? { by, calls: new Map<string, PendingCall>() };
       this.#tables.set(kind, tables.set(names, table));
@@ -563,7 +435,17 @@ export class ApplicationClient<C> implements Client<C> {
     return slots;
   }
 
-  #receive(received: Received): void {
+  #receiveMessage(message: Message): void {
+    const { handler: kind, from, trace } = message;
+    const route = this.#ownHandler(kind);
+    if (route === undefined) throw new Error(`${this.role} does not handle it.`);
+    const received = { kind, payload: route.codec.read(message), from: { role: from.role, id: from.id } };
+    if (trace !== undefined) this.#carrier.runtime.parts.spans()?.startHandling(this.#self, message, trace).end();
+    // A listener that throws must not lose the rest of the batch.
+    void Promise.resolve().then(() => this.#notify(received));
+  }
+
+  #notify(received: Received): void {
     const { kind, payload, from } = received;
     for (const { by, calls } of this.#tables.get(kind)?.values() ?? []) {
       const call = calls.get(keyOf(by, payload));

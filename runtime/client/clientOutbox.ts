@@ -26,6 +26,8 @@ export interface Routed extends Encoded {
 
 /** One message handler of one node, with all that its calls have in common. */
 export interface ClientEndpoint {
+  /** True for an `@Ask` handler. */
+  readonly replies: boolean;
   /** Turns an argument, or the list of several, into the payload. */
   readonly payloadOf: (given: unknown) => unknown;
   /** Returns the message, or the reason why it cannot be sent. */
@@ -69,6 +71,7 @@ export class ClientOutbox {
     const findRoute = routeFinderOf(role, message);
     const parameters = role.handlers.get(message)?.parameters;
     return {
+      replies: findRoute(undefined).ask !== undefined,
       payloadOf: packerOf(parameters),
       route: (payload) => {
         try {
@@ -117,7 +120,7 @@ export class ClientOutbox {
 }
 
 function refusing(problem: string): ClientEndpoint {
-  return { payloadOf: (given) => given, route: () => problem };
+  return { replies: false, payloadOf: (given) => given, route: () => problem };
 }
 
 /**

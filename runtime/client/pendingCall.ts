@@ -5,15 +5,15 @@
  *     await client.ask(Store, "store", "get", { key }); // the `@Ask` handler has replied
  *     await client.call(Leader, "leader", "propose", ballot, { answers: ["decided"], by: "id" }); // `decided` arrives
  */
-import { SpanKind, SpanStatusCode, trace, type Span } from "@opentelemetry/api";
+import type { Span } from "@opentelemetry/api";
 import { remoteFrames } from "../system/errors.ts";
 import type { Outcome } from "../system/replies.ts";
-import { traceOf } from "../batches/spans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import type { DeployedNode } from "../wire/address.ts";
 import { encodedOf } from "../wire/codec/block.ts";
 import { ExtendedMessage } from "../wire/message.ts";
 import type { Routed } from "./clientOutbox.ts";
+import type { Spans } from "./clientRuntime.ts";
 
 /** The event that resolves a call: the credit for its message, the reply of an `@Ask` handler, or another message. */
 export type Completion = "credit" | "reply" | "answer";
@@ -32,11 +32,11 @@ export class PendingCall extends ExtendedMessage {
   repeats = false;
   /** Holds the stack of the caller, if the client has recorded it. */
   site: { readonly stack?: string } | undefined;
-  /** True once the clock knows the deadline. */
-  hasTimer = false;
+  /** Ends the call at its deadline. Most calls are answered before they get one. */
+  timer: NodeJS.Timeout | undefined;
   /** The deadline, as a reading of `performance.now()`. */
   readonly due: number;
-  #span: Span | undefined;
+  #traced: { readonly span: Span; readonly spans: Spans } | undefined;
   /** Most calls have no signal, no repetition and no awaited answer, and so nothing to release. */
   #releases: (() => void)[] | undefined;
 
@@ -61,10 +61,10 @@ export class PendingCall extends ExtendedMessage {
     this.expires = completion === "credit" || handler.isOrdered === true ? undefined : this.due;
   }
 
-  startSpan(): void {
-    if (!hasTelemetry()) return;
-    this.#span = trace.getTracer("riven").startSpan(`${this.destination.role}.${this.route.message}`, CLIENT_SPAN);
-    this.trace = traceOf(this.#span);
+  startSpan(spans: Spans): void {
+    const span = spans.startCall(this.destination.role, this.route.message);
+    this.#traced = { span, spans };
+    this.trace = spans.traceOf(span);
   }
 
   reroute(from: DeployedNode, { destination, handler }: Routed): this {
@@ -85,10 +85,10 @@ export class PendingCall extends ExtendedMessage {
   settle(outcome: Outcome): void {
     if (this.#releases !== undefined) for (const release of this.#releases) release();
     if ("error" in outcome) {
-      this.#span?.setStatus({ code: SpanStatusCode.ERROR });
+      this.#traced?.spans.markFailed(this.#traced.span);
       this.#rejectAtCaller(outcome.error);
     } else this.resolve(outcome.value);
-    this.#span?.end();
+    this.#traced?.span.end();
   }
 
   /** Replaces the frames of an error, which are those of the transport, by the handler's, if known, and the caller's. */
@@ -105,13 +105,4 @@ export class PendingCall extends ExtendedMessage {
     // Within a reaction, V8 follows `resolve` to the call's promise, and adds a frame for each function that awaits it.
     Promise.resolve().then(rethrow).then(this.resolve, this.reject);
   }
-}
-
-const CLIENT_SPAN = { kind: SpanKind.CLIENT };
-
-/** All copies of the API share this global, which the first tracer or context manager creates. */
-const TELEMETRY = Symbol.for("opentelemetry.js.api.1");
-
-function hasTelemetry(): boolean {
-  return (globalThis as { readonly [TELEMETRY]?: unknown })[TELEMETRY] !== undefined;
 }

@@ -5,7 +5,7 @@
  *     await visits.count("/home"); // an `@Ask` method of the class
  *     await stop(visits);          // no method of the object, because the class may have a `stop` of its own
  */
-import type { Remote } from "./client.ts";
+import type { Remote } from "./clientTypes.ts";
 
 /**
  * A running service. It has the `@Ask` methods of the class `R`, each of which returns a promise. With `await using`,

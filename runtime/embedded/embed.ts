@@ -1,99 +1,19 @@
 /** The layout, data directory, clients and shutdown of an embedded system, wherever its servers run. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { DataDirectory } from "../parts/durable/durability/dataDirectory.ts";
-import { ApplicationClient, type Client } from "../client/client.ts";
-import { UNLIMITED_TURN } from "../host/turnLimit.ts";
-import { NodeRuntime } from "../host/nodeRuntime.ts";
-import type { Parts } from "../host/interfaces/parts.ts";
-import { roleOf } from "../wire/routing/roleHandlers.ts";
-import type { Deployment } from "../system/deployment.ts";
-import { declaredMembership, deployMembership, type Membership, type Program } from "../system/membership.ts";
-import type { Ports } from "../system/system.ts";
+import { ApplicationClient } from "../client/client.ts";
+import { ClientRuntime, type ClientParts } from "../client/clientRuntime.ts";
+import type { Client } from "../client/clientTypes.ts";
+import { declaredMembership, deployMembership, type Program } from "../system/membership.ts";
+import { requireCurrent } from "../system/requireCurrent.ts";
 import { defaultIds } from "../system/systemNodes.ts";
 import { printLogical, type DeployedInstance } from "../wire/address.ts";
-import type { Message } from "../wire/message.ts";
-import { reportAbsentClient, type Log, type Transport, type Receive } from "../wire/transport.ts";
-import { loadParts, PART_MODULES } from "./loadParts.ts";
-import { standardLog } from "./logStream.ts";
 import { MessageList } from "../wire/arrival.ts";
-
-/** The options of {@link start}. */
-export interface StartOptions extends Program {
-  /**
-   * Runs the instances in at most this many worker threads or, with `true`, in one for each core. The roles must be
-   * exported, and the arguments of their constructors must be plain data. Ports are answered on the calling thread.
-   *
-   * @defaultValue All instances run on the calling thread.
-   */
-  readonly threads?: number | true | undefined;
-  /** The directory for durable fields and journals. A system that has any needs one. */
-  readonly data?: string | undefined;
-  /** Overrides the partition count of every partitioned component. */
-  readonly partitions?: number | undefined;
-  /** The ids of each external role that the protocol counts or iterates over. @defaultValue Any id is admitted. */
-  readonly clients?: { readonly [role: string]: readonly string[] } | undefined;
-  /** The factories of ports. Each replaces the system's factory of the same name. */
-  readonly ports?: Ports | undefined;
-  /** Receives one line per problem, such as a handler that throws. @defaultValue Writes to standard error. */
-  readonly log?: Log | undefined;
-}
-
-/** A system that runs in this process. */
-export interface EmbeddedSystem {
-  /**
-   * Creates a client, which has the same interface as one that `connect` returns.
-   *
-   * @param options.id The default is the first free id: `client-1`, `client-2` and so on for the role `Client`.
-   * @throws Error when the role is not external, or the id is not admitted or is in use.
-   */
-  connect<C extends object>(role: RoleClass<C>, options?: { readonly id?: string }): Client<C>;
-  /**
-   * Closes the clients, stops the timers, disposes of the ports, and syncs and seals the logs.
-   *
-   * @param options.drain First lets the open requests finish, for up to twenty seconds.
-   */
-  stop(options?: { readonly drain?: boolean }): Promise<void>;
-  /**
-   * Resolves after {@link stop}, and rejects after a worker thread has failed. Either way the data directory is free
-   * by then, so the application may start the system again. A failure is also logged.
-   */
-  readonly stopped: Promise<void>;
-}
-
-/** The instances of all roles that are not external. */
-export interface Servers {
-  /** True if they are threads. */
-  readonly carriesAttachments?: boolean;
-  /** Creates the transport of one client. It calls `onAdmitted` when a message can no longer be withdrawn. */
-  createTransport(onAdmitted: (message: Message) => void): Transport;
-  /** Removes a message that has not been admitted. Returns false if it has. */
-  withdraw(message: Message): boolean;
-  /** Is told when a client begins to have pending calls, and when it has none left. */
-  onBusy?(isBusy: boolean): void;
-  /** Waits, for a limited time, until no request is open. */
-  finish(): Promise<void>;
-  /** No log is written once this has resolved. */
-  stop(): Promise<void>;
-}
-
-export interface ServersOptions {
-  readonly deployment: Deployment;
-  readonly membership: Membership;
-  readonly parts: Parts;
-  readonly data: DataDirectory | undefined;
-  readonly log: Log;
-  readonly toClients: (messages: readonly Message[]) => void;
-  /** Ends the system, because its servers have failed. */
-  readonly onFailure: (error: Error) => void;
-}
-
-/** The way in which the servers run: on the calling thread, or on workers. */
-export interface Hosting {
-  /** Starts the servers. If it rejects, no log is written any more. */
-  readonly open: (options: ServersOptions) => Promise<Servers>;
-  /** True if this thread opens the logs itself. Otherwise `open` must claim the data directory. */
-  readonly opensLogs: boolean;
-}
+import type { Message } from "../wire/message.ts";
+import { roleOf } from "../wire/routing/roleHandlers.ts";
+import { reportAbsentClient, type Receive } from "../wire/transport.ts";
+import { CALLER_PARTS, loadClientParts } from "./callerParts.ts";
+import type { EmbeddedSystem, Hosting, Servers, ServersOptions, StartOptions } from "./embeddedSystem.ts";
+import { standardLog } from "./logStream.ts";
 
 export async function embedSystem(options: Omit<StartOptions, "threads">, hosting: Hosting): Promise<EmbeddedSystem> {
   const { partitions, log = standardLog() } = options;
@@ -105,13 +25,15 @@ export async function embedSystem(options: Omit<StartOptions, "threads">, hostin
   };
   const system = { ...options.system, ports: { ...options.system.ports, ...options.ports } };
   const deployment = deployMembership({ ...options, system }, membership);
-  const parts = await loadParts(deployment);
+  const parts = await loadClientParts(deployment);
+  const hasPort = Object.values(deployment.schema?.roles ?? {}).some(({ isPort }) => isPort);
+  const openPorts = hasPort ? (await CALLER_PARTS.ports.load()).openPorts : undefined;
   // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.
-  const durable = options.data === undefined ? undefined : await PART_MODULES.durable.load();
+  const durable = options.data === undefined ? undefined : await CALLER_PARTS.storage.load();
   const data = hosting.opensLogs
     ? await durable?.takeDataDirectory(deployment, options.data, undefined, true)
     : await durable?.holdDataDirectory(deployment, options.data);
-  const embedded = new Embedded(options, { deployment, membership, parts, data, log });
+  const embedded = new Embedded(options, parts, { deployment, membership, openPorts, data, log });
   try {
     await embedded.open(hosting);
   } catch (error) {
@@ -135,6 +57,7 @@ interface Connected {
 class Embedded {
   readonly stopped: Promise<void>;
   readonly #program: Program;
+  readonly #parts: ClientParts;
   readonly #context: Omit<ServersOptions, "toClients" | "onFailure">;
   /** By printed address. */
   readonly #clients = new Map<string, Connected>();
@@ -144,8 +67,9 @@ class Embedded {
   #failure: Error | undefined;
   #endWith!: (ending: Promise<void>) => void;
 
-  constructor(program: Program, context: Omit<ServersOptions, "toClients" | "onFailure">) {
+  constructor(program: Program, parts: ClientParts, context: Omit<ServersOptions, "toClients" | "onFailure">) {
     this.#program = program;
+    this.#parts = parts;
     this.#context = context;
     this.stopped = new Promise<void>((resolve) => (this.#endWith = resolve)).then(() => {
       if (this.#failure !== undefined) throw this.#failure;
@@ -163,7 +87,7 @@ class Embedded {
   }
 
   connect<C extends object>(role: RoleClass<C>, id: string | undefined): Client<C> {
-    const { deployment, membership, parts } = this.#context;
+    const { deployment, membership } = this.#context;
     const servers = this.#servers;
     const { name } = roleOf(role);
     const self = { role: name, id: id ?? this.#freeId(name) };
@@ -172,36 +96,22 @@ class Embedded {
       throw new Error(`The system ${deployment.system.name} has been stopped.`, { cause: this.#failure });
     if (this.#clients.has(key)) throw new Error(`${key} is already connected.`);
     const own = deployMembership(this.#program, membership, [self]);
-    const instances = own.roles.get(name)?.instances.get(self.id)?.flat() ?? [];
-    const instance = instances[0] as DeployedInstance;
-    let toInbox: Receive;
-    const client = new ApplicationClient<C>(own, instance, (hooks) => {
-      const runtime = new NodeRuntime({
-        parts,
-        deployment: hooks.deployment,
-        instances,
-        log: () => undefined,
-        onRefused: hooks.onRefused,
-        // A client only hands its messages to the application, which costs less than reading a clock of CPU time.
-        turnLimit: () => UNLIMITED_TURN,
-        transport: (receive) => {
-          toInbox = receive;
-          return servers.createTransport(hooks.onAdmitted);
-        },
-      });
-      runtime.start();
-      return {
-        runtime,
-        carriesAttachments: servers.carriesAttachments,
-        withdraw: (message) => servers.withdraw(message),
-        onBusy: (isBusy) => servers.onBusy?.(isBusy),
-        close: () => {
-          this.#clients.delete(key);
-          return runtime.stop();
-        },
-      };
+    const instance = own.roles.get(name)?.instances.get(self.id)?.[0]?.[0] as DeployedInstance;
+    const runtime = new ClientRuntime({
+      deployment: own,
+      parts: this.#parts,
+      log: () => undefined,
+      transport: ({ onAdmitted }) => servers.createTransport(onAdmitted),
     });
-    this.#clients.set(key, { client, instance, receive: (arrival) => toInbox(arrival) });
+    const client = new ApplicationClient<C>(instance, {
+      runtime,
+      onBusy: (isBusy) => servers.onBusy?.(isBusy),
+      close: () => {
+        this.#clients.delete(key);
+        return runtime.stop();
+      },
+    });
+    this.#clients.set(key, { client, instance, receive: runtime.receive });
     return client;
   }
 

@@ -3,7 +3,9 @@ import { serverInstances } from "../system/membership.ts";
 import type { OpenLog } from "../host/interfaces/durablePart.ts";
 import { NodeRuntime } from "../host/nodeRuntime.ts";
 import { type Receive, directTransport } from "../wire/transport.ts";
-import { embedSystem, type EmbeddedSystem, type Servers, type ServersOptions, type StartOptions } from "./embed.ts";
+import { embedSystem } from "./embed.ts";
+import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "./embeddedSystem.ts";
+import { loadParts } from "./loadParts.ts";
 import type { Message } from "../wire/message.ts";
 import { MessageList } from "../wire/arrival.ts";
 
@@ -12,7 +14,8 @@ export function start(options: Omit<StartOptions, "threads">): Promise<EmbeddedS
   return embedSystem(options, { open: openServers, opensLogs: true });
 }
 
-async function openServers({ deployment, parts, data, log, toClients }: ServersOptions): Promise<Servers> {
+async function openServers({ deployment, data, log, toClients }: ServersOptions): Promise<Servers> {
+  const parts = await loadParts(deployment);
   const isForClient = ({ destination }: Message): boolean => deployment.roles.get(destination.role)?.external === true;
   const logs: OpenLog[] = [];
   let receive: Receive;
@@ -46,7 +49,6 @@ async function openServers({ deployment, parts, data, log, toClients }: ServersO
         for (const message of messages) onAdmitted(message);
         receive(new MessageList(messages));
       }),
-    withdraw: () => false,
     finish: () => runtime.finish(),
     async stop() {
       await runtime.settle();

@@ -1,12 +1,11 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { Client } from "../client/client.ts";
+import type { Client } from "../client/clientTypes.ts";
 import type { NodeClass } from "../system/system.ts";
-import type { EmbeddedSystem, StartOptions } from "../embedded/embed.ts";
-import { start as startOnThisThread } from "../embedded/start.ts";
+import type { EmbeddedSystem, StartOptions } from "../embedded/embeddedSystem.ts";
 import type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
 import type { RunningService } from "../client/serviceHandle.ts";
-import { PART_MODULES } from "../embedded/loadParts.ts";
+import { CALLER_PARTS } from "../embedded/callerParts.ts";
 import { OnDemand } from "../embedded/onDemand.ts";
 import type { ConnectOptions } from "../tcp/process/connect.ts";
 import type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts";
@@ -17,6 +16,7 @@ import { requireDataPath } from "./requireDataPath.ts";
 export const DEFERRED = {
   client: new OnDemand(() => import("../tcp/process/connect.ts")),
   server: new OnDemand(() => import("./server.ts")),
+  thisThread: new OnDemand(() => import("../embedded/start.ts")),
   threads: new OnDemand(() => import("../threads/startThreads.ts")),
   service: new OnDemand(() => import("../threads/service.ts")),
 };
@@ -71,7 +71,7 @@ type OptionsOfService<Arguments extends readonly unknown[]> = [] extends Argumen
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   requireDataPath(options.data);
   requireBuild(options);
-  if (options.threads === undefined) return startOnThisThread(options);
+  if (options.threads === undefined) return (await DEFERRED.thisThread.load()).start(options);
   return (await DEFERRED.threads.load()).startThreads(options);
 }
 
@@ -134,5 +134,5 @@ export async function readJournal(
   journal: string,
 ): Promise<readonly unknown[]> {
   requireDataPath(data);
-  return (await PART_MODULES.durable.load()).readJournal(data, instance, journal);
+  return (await CALLER_PARTS.storage.load()).readJournal(data, instance, journal);
 }

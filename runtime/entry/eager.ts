@@ -3,6 +3,12 @@
  * gives tsx a second copy of the runtime, and makes Rollup split the bundle.
  */
 import "../embedded/allParts.ts";
+import * as spans from "../batches/spans.ts";
+import { CALLER_PARTS } from "../embedded/callerParts.ts";
+import * as thisThread from "../embedded/start.ts";
+import * as storage from "../embedded/storage.ts";
+import * as ports from "../parts/async/ports.ts";
+import * as barriers from "../parts/coordination/barriers/clientBarriers.ts";
 import * as client from "../tcp/process/connect.ts";
 import * as server from "./server.ts";
 import * as service from "../threads/service.ts";
@@ -12,6 +18,11 @@ import { DEFERRED } from "./deferred.ts";
 DEFERRED.client.module = client;
 DEFERRED.server.module = server;
 DEFERRED.service.module = service;
+DEFERRED.thisThread.module = thisThread;
 DEFERRED.threads.module = threads;
+CALLER_PARTS.barriers.module = barriers;
+CALLER_PARTS.ports.module = ports;
+CALLER_PARTS.spans.module = spans;
+CALLER_PARTS.storage.module = storage;
 
 export * from "./index.ts";

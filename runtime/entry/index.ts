@@ -4,16 +4,10 @@
  * @module riven/runtime
  */
 export type { ProtocolSchema } from "../../decorators/schema.ts";
-export {
-  NotSent,
-  type Answer,
-  type CallOptions,
-  type Client,
-  type Remote,
-  type SendOptions,
-} from "../client/client.ts";
+export { NotSent } from "../client/client.ts";
+export type { Answer, CallOptions, Client, Remote, SendOptions } from "../client/clientTypes.ts";
 export type { ClusterFile } from "../tcp/cluster/clusterFile.ts";
-export type { EmbeddedSystem, StartOptions } from "../embedded/embed.ts";
+export type { EmbeddedSystem, StartOptions } from "../embedded/embeddedSystem.ts";
 export { attachBuild, type BuiltServices } from "../embedded/attachBuild.ts";
 export type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
 export { stop, stopped, type RunningService } from "../client/serviceHandle.ts";

@@ -12,8 +12,6 @@ export interface SenderFences {
   send(sender: DeployedInstance, messages: readonly Message[]): void;
   /** Removes a message that still waits. Returns false if it does not. */
   withdraw(message: Message): boolean;
-  /** Removes and returns all messages that wait. */
-  withdrawAll(): readonly Message[];
   /** Must see every arrival. Returns true for a returning fence, which no host handles. */
   receive(message: Message): boolean;
   /** Must be called when the link to these instances is reset, before anything is sent on the next one. */

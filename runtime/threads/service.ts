@@ -4,7 +4,8 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDurable, describeHandlers, describeRole } from "../../decorators/markers.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { SERVICE_CLIENT } from "../../decorators/reservedNames.ts";
-import { NotSent, type Client } from "../client/client.ts";
+import { NotSent } from "../client/client.ts";
+import type { Client } from "../client/clientTypes.ts";
 import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import type { Program } from "../system/membership.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
@@ -12,7 +13,7 @@ import type { NodeClass, Ports, RewrittenSystem } from "../system/system.ts";
 import { defaultIds } from "../system/systemNodes.ts";
 import { passiveDriver } from "../system/passiveDrivers.ts";
 import type { Log } from "../wire/transport.ts";
-import { PART_MODULES } from "../embedded/loadParts.ts";
+import { CALLER_PARTS } from "../embedded/callerParts.ts";
 import { standardLog } from "../embedded/logStream.ts";
 import type { ConnectOptions } from "../tcp/process/connect.ts";
 import type { AccessOptions } from "../tcp/transport/clusterAccess.ts";
@@ -136,7 +137,7 @@ function asRewrite(built: BuiltServices): RewrittenSystem {
 
 async function storedPartitions(name: string, data: string | undefined): Promise<number | undefined> {
   if (data === undefined) return undefined;
-  const { readNextLayout } = await PART_MODULES.durable.load();
+  const { readNextLayout } = await CALLER_PARTS.storage.load();
   const stored = Object.entries(readNextLayout(data)?.components ?? {});
   return stored.find(([component]) => component.startsWith(`${name}/`) && component.endsWith("#main"))?.[1].partitions;
 }

@@ -10,13 +10,8 @@ import { callsApplication } from "../system/callsApplication.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { serverInstances } from "../system/membership.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
-import {
-  embedSystem,
-  type EmbeddedSystem,
-  type Servers,
-  type ServersOptions,
-  type StartOptions,
-} from "../embedded/embed.ts";
+import { embedSystem } from "../embedded/embed.ts";
+import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "../embedded/embeddedSystem.ts";
 import { standardLog } from "../embedded/logStream.ts";
 import { availableCores } from "../host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";

@@ -7,8 +7,8 @@ import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { Message } from "../wire/message.ts";
 import { requireStack } from "../wire/requireStack.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
-import type { Transport } from "../wire/transport.ts";
-import type { Servers, ServersOptions } from "../embedded/embed.ts";
+import type { ClientTransport } from "../client/clientRuntime.ts";
+import type { Servers, ServersOptions } from "../embedded/embeddedSystem.ts";
 import { LIMIT_BYTES, MESSAGE_BYTES, RECHECK_MILLISECONDS, type Backlogs } from "./backlogs.ts";
 import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
@@ -26,7 +26,6 @@ const STOP_MILLISECONDS = 5000;
 const EXIT_RECHECK_MILLISECONDS = 20;
 
 export class ThreadServers implements Servers {
-  readonly carriesAttachments = true;
   readonly #options: ServersOptions;
   readonly #workers: Workers;
   readonly #backlogs: Backlogs;
@@ -49,7 +48,7 @@ export class ThreadServers implements Servers {
     causes: CauseTable | undefined,
     watch: ChangeWatch,
   ) {
-    const { deployment, parts, log } = options;
+    const { deployment, openPorts, log } = options;
     const thread = workers.ports.length - 1;
     this.#options = options;
     this.#workers = workers;
@@ -57,7 +56,7 @@ export class ThreadServers implements Servers {
     this.#causes = causes;
     this.#watch = watch;
     const instances = serverInstances(deployment);
-    this.#ports = parts.async?.openPorts({ deployment, instances, log, send: (reply) => this.#append(reply) });
+    this.#ports = openPorts?.({ deployment, instances, log, send: (reply) => this.#append(reply) });
     this.#links = new ThreadLinks({
       deployment,
       thread,
@@ -67,7 +66,7 @@ export class ThreadServers implements Servers {
       onBatch: (batch, bytes) => {
         if (this.#failAfterChange()) return;
         this.#receive(takeMessages(batch));
-        // The clients handle the messages in the next turn, and the workers may send more once they have.
+        // The workers may send more once the application has reacted to these messages.
         nextTurn(() => backlogs.discharge(thread, bytes));
       },
     });
@@ -76,22 +75,19 @@ export class ThreadServers implements Servers {
     this.#watchExit();
   }
 
-  createTransport(onAdmitted: OnAdmitted): Transport {
+  createTransport(onAdmitted: OnAdmitted): ClientTransport {
     return {
-      counters: { dropped: 0, messages: 0, writes: 0 },
+      carriesAttachments: true,
       send: (messages) => {
         for (const message of messages) this.#send(message, onAdmitted);
       },
+      withdraw: (message) => this.#withheld.delete(message),
       flush: () => this.#flush(),
       close: () => {
         this.#flush();
         return Promise.resolve();
       },
     };
-  }
-
-  withdraw(message: Message): boolean {
-    return this.#withheld.delete(message);
   }
 
   onBusy(isBusy: boolean): void {

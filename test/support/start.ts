@@ -1,5 +1,5 @@
 import { temporaryDirectory } from "../../runtime/parts/durable/storage/temporaryDirectory.ts";
-import type { EmbeddedSystem, StartOptions } from "../../runtime/embedded/embed.ts";
+import type { EmbeddedSystem, StartOptions } from "../../runtime/embedded/embeddedSystem.ts";
 import { start as startOnThisThread } from "../../runtime/embedded/start.ts";
 
 /** Starts a system that need not have a build. Without `data`, it stores in a directory that `stop` removes. */

@@ -2,13 +2,19 @@
 import type { Deployment } from "../../system/deployment.ts";
 import { receives } from "../../system/targets.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
-import type { ClientMessage } from "../../client/proxyDriver.ts";
-import { visibleDataOf } from "../../system/errors.ts";
-import type { Outcome } from "../../system/replies.ts";
-import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "./taggedJson.ts";
+import { fromTaggedJson, TaggedJsonError } from "./taggedJson.ts";
 
 /** The protocol version, which a client may require in its hello. */
 export const RELAY_VERSION = 1;
+
+/** A line of a client whose destination node and handler are known to exist. */
+export interface ClientMessage {
+  readonly to: LogicalAddress;
+  readonly handler: string;
+  readonly payload: unknown;
+  /** The reply repeats it. */
+  readonly request: string | number | undefined;
+}
 
 /** An invalid line. The relay reports it to the client and, after a valid hello, keeps the connection open. */
 export class InvalidLineError extends Error {
@@ -49,10 +55,9 @@ export function readHello(deployment: Deployment, line: string): LogicalAddress 
 /**
  * Parses `{"to": {"role": "Leader", "id": "leader"}, "handler": "propose", "payload": {…}}`.
  *
- * @param send Writes the line with the outcome, if the handler replies.
  * @throws InvalidLineError
  */
-export function readMessage(deployment: Deployment, line: string, send: (line: object) => void): ClientMessage {
+export function readMessage(deployment: Deployment, line: string): ClientMessage {
   const json = readObject(line);
   const to = readAddress(json["to"], "to");
   const role = deployment.roles.get(to.role);
@@ -68,15 +73,8 @@ export function readMessage(deployment: Deployment, line: string, send: (line: o
   const request = json["request"];
   if (request !== undefined && typeof request !== "string" && typeof request !== "number")
     throw new InvalidLineError(`"request" must be a string or a number`);
-  const onOutcome = (outcome: Outcome): void => {
-    const result =
-      "error" in outcome
-        ? { rejection: toTaggedJson(visibleDataOf(outcome.error, role.handlers.get(handler)?.ask)) }
-        : { reply: toTaggedJson(outcome.value) };
-    send({ from: to, handler, request, ...result });
-  };
   try {
-    return { to, handler, payload: fromTaggedJson(json["payload"]), onOutcome };
+    return { to, handler, payload: fromTaggedJson(json["payload"]), request };
   } catch (error) {
     if (error instanceof TaggedJsonError) throw new InvalidLineError(`the payload has ${error.message}`);
     throw error;

@@ -3,8 +3,7 @@ import type { Socket } from "node:net";
 import type { Deployment } from "../../system/deployment.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
 import { LineReader } from "./lineReader.ts";
-import { InvalidLineError, readHello, readMessage, RELAY_VERSION } from "./protocol.ts";
-import type { ClientMessage } from "../../client/proxyDriver.ts";
+import { InvalidLineError, readHello, readMessage, RELAY_VERSION, type ClientMessage } from "./protocol.ts";
 
 export interface RelayLimits {
   /** Longer lines are rejected. */
@@ -73,10 +72,7 @@ export class RelayConnection {
   #read(line: string): void {
     const { deployment, onHello, onMessage } = this.#options;
     if (this.#client !== undefined) {
-      onMessage(
-        this.#client,
-        readMessage(deployment, line, (outcome) => this.send(outcome)),
-      );
+      onMessage(this.#client, readMessage(deployment, line));
       return;
     }
     const client = readHello(deployment, line);

@@ -12,7 +12,7 @@ import {
   rejectionOf,
 } from "../../../runtime/system/errors.ts";
 import { start } from "../../../runtime/embedded/start.ts";
-import type { Remote } from "../../../runtime/client/client.ts";
+import type { Remote } from "../../../runtime/client/clientTypes.ts";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

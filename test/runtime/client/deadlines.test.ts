@@ -25,7 +25,7 @@ afterEach(() => {
 });
 
 function begin(deadline: number): PendingCall {
-  const call = { id: calls.nextId(), deadline, due: performance.now() + deadline, hasTimer: false } as PendingCall;
+  const call = { id: calls.nextId(), deadline, due: performance.now() + deadline } as PendingCall;
   calls.add(call);
   deadlines.add(call);
   return call;

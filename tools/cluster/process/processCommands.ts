@@ -17,7 +17,6 @@ import {
   replaceProcesses,
   SUFFIX_MARK,
   requireReachable,
-  ALL_PARTS,
 } from "../../../runtime/index.ts";
 import type { Result } from "../result.ts";
 
@@ -37,7 +36,7 @@ export interface RelayOptions extends Program, AccessOptions {
  * @throws Error when the cluster is unreachable or the port is unavailable.
  */
 export async function serveRelay(options: RelayOptions, interrupted: Promise<unknown>): Promise<Result> {
-  const clients = new Clients(options, (access) =>
+  const clients = await Clients.connect(options, (access) =>
     Object.entries(access.file.clients).flatMap(([role, listed]) => {
       const id = certifiedId(role, access);
       if (id === undefined) return [];
@@ -48,33 +47,22 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
       }));
     }),
   );
-  const relay = new Relay(clients.deployment);
-  const backPressure = new BackPressure((): boolean => opened.transport.flow.awaitsCredit);
-  const hooks = {
-    parts: ALL_PARTS,
-    onRefused: relay.onRefused,
-    onReset: relay.onReset,
-    onDropped: relay.onDropped,
-    onChange: () => backPressure.relieve(),
-  };
-  const open = (): ReturnType<Clients["open"]> => clients.open({ ...hooks, deployment: relay.deployment }, reopen);
-  const reopen: Parameters<Clients["open"]>[1] = (unsent) =>
-    relay.move(clients.deployment, unsent, () => (opened = open()).runtime.hosts);
-  let opened = open();
-  await clients.connected();
+  const relay = new Relay(clients);
+  const backPressure = new BackPressure(() => clients.awaitsCredit);
+  clients.onChange = () => backPressure.relieve();
   try {
-    const port = await relay.listen(opened.runtime.hosts, backPressure, options.port);
-    const ids = clients.instances.map(({ id }) => id);
+    const port = await relay.listen(backPressure, options.port);
+    const ids = clients.members.map(({ id }) => id);
     const range = ids.length === 1 ? `the id ${ids.join()}` : `the ids ${String(ids[0])} to ${String(ids.at(-1))}`;
     options.log(`The relay is listening on 127.0.0.1:${String(port)}, for ${range}.`);
     await interrupted;
     relay.isStopping = true;
-    await opened.runtime.finish();
-    for (const message of clients.withdrawAll()) relay.onRefused(message, "the relay has stopped");
+    await clients.finish();
     return { text: "Stopped the relay.", result: { port }, failed: false };
   } finally {
-    relay.close();
+    // The connections must outlast the clients, which return the messages that have not left.
     await clients.close();
+    relay.close();
   }
 }
 

@@ -100,10 +100,6 @@ class ProcessFences implements Fences {
     return [...this.#blocked].some(({ waiting }) => waiting.delete(message));
   }
 
-  withdrawAll(): readonly Message[] {
-    return [...this.#blocked].flatMap(({ waiting }) => waiting.toArray().filter((message) => waiting.delete(message)));
-  }
-
   receive(message: Message): boolean {
     const { destination, from, handler, ask } = message;
     const isFence = handler === FENCE_PASSED;

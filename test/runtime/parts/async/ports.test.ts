@@ -1,7 +1,7 @@
 /** Runs a partitioned role that uses a port, embedded and in the simulator. */
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import type { Ports, RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
-import type { EmbeddedSystem } from "../../../../runtime/embedded/embed.ts";
+import type { EmbeddedSystem } from "../../../../runtime/embedded/embeddedSystem.ts";
 import { start } from "../../../support/start.ts";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { loadProtocol } from "../../../support/startedProtocol.ts";

@@ -195,23 +195,21 @@ describe("a client follows", () => {
     await until(() => lines.some((line) => line.startsWith("The relay is listening")));
     const foreign = await ForeignClient.connect(port);
     await foreign.hello("web~1");
-    const queued = { to: { role: "Store", id: "store" }, handler: "add", payload: { key: "unsent", n: 1 } };
-    const notices: object[] = [];
+    const queued = { to: { role: "Store", id: "store" }, handler: "add", payload: { key: "queued", n: 1 } };
     const count = async (key: string): Promise<unknown> => {
       foreign.write({ to: { role: "Store", id: "store" }, handler: "count", payload: { key }, request: key });
       for (;;) {
         const line = (await foreign.read()) as object;
         if ("request" in line) return line;
-        notices.push(line);
       }
     };
     await replan(first, { partitions: 4 });
     const waiting = count("waiting");
     foreign.write(queued);
     await cluster.up();
-    expect(await waiting).toMatchObject({ rejection: { name: "OutcomeUnknown" } });
+    expect(await waiting).toMatchObject({ reply: 0 });
     for (const key of "abcdefgh") expect(await count(key)).toMatchObject({ reply: 0 });
-    expect(notices).toContainEqual({ error: expect.stringContaining("add was not sent") as string, unsent: queued });
+    expect(await count("queued")).toMatchObject({ reply: 1 });
     await foreign.end();
     interrupt();
     await served;

@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import { ALL_PARTS } from "../../../../runtime/embedded/allParts.ts";
+import type { ApplicationClient } from "../../../../runtime/client/client.ts";
+import type { EmbeddedSystem } from "../../../../runtime/embedded/embeddedSystem.ts";
 import { deploy } from "../../../../runtime/system/deploy.ts";
-import { NodeRuntime } from "../../../../runtime/host/nodeRuntime.ts";
 import { Relay } from "../../../../runtime/tcp/relay/relay.ts";
 import { BackPressure } from "../../../../runtime/tcp/relay/backPressure.ts";
-import { MessageList } from "../../../../runtime/wire/arrival.ts";
-import { directTransport } from "../../../../runtime/wire/transport.ts";
+import { Client } from "../../../../samples/voting/protocol.ts";
+import { start } from "../../../support/start.ts";
 import { until } from "../transport/network.ts";
 import voting from "../../../../samples/voting/run.ts";
 
@@ -15,30 +15,23 @@ import voting from "../../../../samples/voting/run.ts";
 describe("a relay under back-pressure", () => {
   let isEngaged = false;
   const backPressure = new BackPressure(() => isEngaged);
-  const relay = new Relay(deploy(voting, { clients: 1 }), { maxQueueBytes: -1 });
-  const runtime = new NodeRuntime({
-    parts: ALL_PARTS,
-    deployment: relay.deployment,
-    instances: relay.deployment.instances,
-    transport: (receive) => directTransport((messages) => receive(new MessageList(messages))),
-    log: (line) => {
-      throw new Error(line);
-    },
-  });
+  let running: EmbeddedSystem;
+  let relay: Relay;
   let socket: Socket;
   let lines: AsyncIterator<string>;
 
   beforeAll(async () => {
-    runtime.start();
-    const clients = runtime.hosts.filter((host) => host.issuesOperations);
-    const port = await relay.listen(clients, backPressure, 0);
+    running = await start({ system: voting });
+    const members = [running.connect(Client) as ApplicationClient<object>];
+    relay = new Relay({ deployment: deploy(voting, { clients: 1 }), members }, { maxQueueBytes: -1 });
+    const port = await relay.listen(backPressure, 0);
     socket = connect({ host: "127.0.0.1", port });
     await once(socket, "connect");
     lines = createInterface({ input: socket })[Symbol.asyncIterator]();
   });
   afterAll(async () => {
     relay.close();
-    await runtime.stop();
+    await running.stop();
   });
 
   it("pauses a client after reading from it, and resumes without loss", async () => {

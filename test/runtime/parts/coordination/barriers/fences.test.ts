@@ -1,6 +1,9 @@
 import fc from "fast-check";
-import { ApplicationClient, NotSent, type Client } from "../../../../../runtime/client/client.ts";
+import { ApplicationClient, NotSent } from "../../../../../runtime/client/client.ts";
+import type { Client } from "../../../../../runtime/client/clientTypes.ts";
 import { nextTurn } from "../../../../../runtime/wire/asyncContext.ts";
+import { ClientRuntime } from "../../../../../runtime/client/clientRuntime.ts";
+import { clientBarriers } from "../../../../../runtime/parts/coordination/barriers/clientBarriers.ts";
 import { NodeRuntime } from "../../../../../runtime/host/nodeRuntime.ts";
 import { partitionOf } from "../../../../../runtime/wire/routing/partitionOf.ts";
 import type { HandlerRoute, LevelRoute, RoleRoutes } from "../../../../../runtime/wire/routing/routingTable.ts";
@@ -10,7 +13,7 @@ import { printInstance, type DeployedInstance } from "../../../../../runtime/wir
 import { MessageList } from "../../../../../runtime/wire/arrival.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";
 import { FENCE, FENCE_PASSED } from "../../../../../runtime/wire/reservedHandlers.ts";
-import { directTransport, type Receive } from "../../../../../runtime/wire/transport.ts";
+import { directTransport, type Receive, type Transport } from "../../../../../runtime/wire/transport.ts";
 import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
 import { start } from "../../../../support/start.ts";
 import { Network, select, until } from "../../../tcp/transport/network.ts";
@@ -43,7 +46,7 @@ afterEach(async () => {
 class Links {
   readonly sent: Message[] = [];
   readonly log: string[] = [];
-  readonly runtimes = new Map<number, NodeRuntime>();
+  readonly runtimes = new Map<number, NodeRuntime | ClientRuntime>();
   readonly client: Client<object>;
   readonly self: DeployedInstance;
   isDown = (_: DeployedInstance): boolean => false;
@@ -61,16 +64,21 @@ class Links {
     const own = deploy(ofClient.system, ofClient);
     this.self = select(own, "Client")[0] as DeployedInstance;
     this.restart();
-    this.client = new ApplicationClient(own, this.self, ({ deployment, onAdmitted }) => {
-      const runtime = this.#open(deployment, this.self, onAdmitted);
-      return { runtime, withdraw: () => false, close: () => runtime.stop() };
+    const runtime = new ClientRuntime({
+      deployment: own,
+      parts: { barriers: clientBarriers, spans: () => undefined },
+      log: (line) => this.log.push(line),
+      transport: ({ receive, onAdmitted }) => this.#transportOf(this.self, receive, onAdmitted),
     });
+    this.runtimes.set(this.self.number, runtime);
+    closers.push(() => runtime.stop());
+    this.client = new ApplicationClient(this.self, { runtime, close: () => runtime.stop() });
   }
 
   /** Begins a new incarnation of the cache, and loses the messages in flight. */
   restart(): void {
     this.#queues.clear();
-    for (const instance of select(this.#deployment, "Cache")) this.#open(this.#deployment, instance);
+    for (const instance of select(this.#deployment, "Cache")) this.#open(instance);
   }
 
   /** Tells the client that its links have been reset. */
@@ -94,7 +102,7 @@ class Links {
     }
   }
 
-  #open(deployment: Deployment, instance: DeployedInstance, onSent?: (message: Message) => void): NodeRuntime {
+  #transportOf(instance: DeployedInstance, receive: Receive, onSent?: (message: Message) => void): Transport {
     const enqueue = (messages: readonly Message[]): void => {
       for (const message of messages) {
         const link = [instance.number, message.destination.number].join();
@@ -103,25 +111,26 @@ class Links {
         onSent?.(message);
       }
     };
+    this.#receivers.set(instance.number, receive);
+    return {
+      ...directTransport(enqueue),
+      isDisconnected: (member) => this.isDown(member),
+      wouldHold: () => this.lacksCredit,
+    };
+  }
+
+  #open(instance: DeployedInstance): void {
     const runtime = new NodeRuntime({
       parts: ALL_PARTS,
-      deployment,
+      deployment: this.#deployment,
       instances: [instance],
       log: (line) => this.log.push(line),
       onStorageFailure: ({ message }) => this.log.push(message),
-      transport: (receive) => {
-        this.#receivers.set(instance.number, receive);
-        return {
-          ...directTransport(enqueue),
-          isDisconnected: (member) => this.isDown(member),
-          wouldHold: () => this.lacksCredit,
-        };
-      },
+      transport: (receive) => this.#transportOf(instance, receive),
     });
     this.runtimes.set(instance.number, runtime);
     closers.push(() => runtime.stop());
     runtime.start();
-    return runtime;
   }
 }
 
@@ -345,17 +354,17 @@ it("exerts back-pressure at a fence, and omits messages only for a failed receiv
   jest.useFakeTimers();
   const links = new Links();
   await links.call([step("put")]);
-  const runtime = links.runtimes.get(links.self.number) as NodeRuntime;
+  const runtime = links.runtimes.get(links.self.number) as ClientRuntime;
   const large = (links.sent[0] as Message).with({ payload: new Uint8Array(2 ** 20) });
   void links.call([step("clear")]);
-  runtime.send(links.self, Array<Message>(70).fill(large));
+  for (const message of Array<Message>(70).fill(large)) runtime.send(links.self, message);
   expect(runtime.held).toBeGreaterThan(70 * 2 ** 20);
   jest.advanceTimersByTime(2000);
-  runtime.send(links.self, [large]);
-  expect([runtime.held, runtime.counters.shed]).toEqual([0, 0]);
+  runtime.send(links.self, large);
+  expect([runtime.held, links.log]).toEqual([0, []]);
   links.isDown = ({ partition }) => partition === 1;
-  runtime.send(links.self, [large]);
-  expect(runtime.counters.shed).toBe(1);
+  runtime.send(links.self, large);
+  expect(links.log).toEqual([expect.stringContaining("dropped message")]);
 });
 
 it("lets a server's round expire while a partition is down, and then reaches the others", async () => {
@@ -368,11 +377,11 @@ it("lets a server's round expire while a partition is down, and then reaches the
   ) as [Message, Message];
   links.isDown = ({ component, partition }) => component === "main" && partition !== get.destination.partition;
   links.sent.length = 0;
-  const runtime = links.runtimes.get(links.self.number) as NodeRuntime;
-  runtime.send(server, [size, get]);
+  const runtime = links.runtimes.get(links.self.number) as ClientRuntime;
+  for (const message of [size, get]) runtime.send(server, message);
   jest.advanceTimersByTime(60_000);
   expect(links.sent).toEqual([]);
-  runtime.send(server, [get]);
+  runtime.send(server, get);
   expect(links.sent).toEqual([get]);
 });
 

@@ -1,5 +1,5 @@
 /** Tools import the runtime only through this file, which loads all of it. `riven/runtime` is entry/index.ts. */
-export { ALL_PARTS } from "./embedded/allParts.ts";
+export { ALL_PARTS } from "./parts/allParts.ts";
 export type { SchedulerOptions, TimerClock } from "./host/interfaces/asyncPart.ts";
 export { certifiedId, connect } from "./tcp/process/connect.ts";
 export { Clients } from "./tcp/process/clients.ts";

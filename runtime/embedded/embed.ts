@@ -4,7 +4,6 @@ import { ApplicationClient } from "../client/client.ts";
 import { ClientRuntime, type ClientParts } from "../client/clientRuntime.ts";
 import type { Client } from "../client/clientTypes.ts";
 import { declaredMembership, deployMembership, type Program } from "../system/membership.ts";
-import { requireCurrent } from "../system/requireCurrent.ts";
 import { defaultIds } from "../system/systemNodes.ts";
 import { printLogical, type DeployedInstance } from "../wire/address.ts";
 import { MessageList } from "../wire/arrival.ts";

@@ -5,7 +5,7 @@ import { NodeRuntime } from "../host/nodeRuntime.ts";
 import { type Receive, directTransport } from "../wire/transport.ts";
 import { embedSystem } from "./embed.ts";
 import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "./embeddedSystem.ts";
-import { loadParts } from "./loadParts.ts";
+import { ALL_PARTS } from "../parts/allParts.ts";
 import type { Message } from "../wire/message.ts";
 import { MessageList } from "../wire/arrival.ts";
 
@@ -15,14 +15,13 @@ export function start(options: Omit<StartOptions, "threads">): Promise<EmbeddedS
 }
 
 async function openServers({ deployment, data, log, toClients }: ServersOptions): Promise<Servers> {
-  const parts = await loadParts(deployment);
   const isForClient = ({ destination }: Message): boolean => deployment.roles.get(destination.role)?.external === true;
   const logs: OpenLog[] = [];
   let receive: Receive;
   let runtime: NodeRuntime;
   try {
     runtime = new NodeRuntime({
-      parts,
+      parts: ALL_PARTS,
       deployment,
       instances: serverInstances(deployment),
       data: data?.path,

@@ -2,7 +2,6 @@
  * `riven/runtime` for `require` and for bundlers, with everything imported at once. There, `import()` fails in Jest,
  * gives tsx a second copy of the runtime, and makes Rollup split the bundle.
  */
-import "../embedded/allParts.ts";
 import * as spans from "../batches/spans.ts";
 import { CALLER_PARTS } from "../embedded/callerParts.ts";
 import * as thisThread from "../embedded/start.ts";

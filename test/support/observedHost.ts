@@ -1,5 +1,5 @@
 /** Gives the hosts and membranes of tests the ways of watching that the simulator has. */
-import { ALL_PARTS } from "../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../runtime/parts/allParts.ts";
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
 import type { ComponentHostOptions } from "../../runtime/host/hostOptions.ts";
 import type { MembraneOptions } from "../../runtime/host/interfaces/membranePart.ts";

@@ -1,7 +1,7 @@
 import { replayFields } from "../../runtime/parts/durable/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
 import { partitionOf } from "../../runtime/wire/routing/partitionOf.ts";
-import { ALL_PARTS } from "../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../runtime/parts/allParts.ts";
 import type { Deployment } from "../../runtime/system/deployment.ts";
 import type { DeployedInstance } from "../../runtime/wire/address.ts";
 import { decodePayload } from "../../runtime/wire/codec/payloadDecoder.ts";

@@ -1,5 +1,5 @@
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
-import { ALL_PARTS } from "../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../runtime/parts/allParts.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { protocolSubject } from "./differential.ts";
 

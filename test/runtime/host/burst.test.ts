@@ -20,7 +20,7 @@ import { ByteBlock } from "../../../runtime/wire/codec/block.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Message } from "../../../runtime/wire/message.ts";
 import { directTransport } from "../../../runtime/wire/transport.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../runtime/parts/allParts.ts";
 import { messageTo } from "../../support/messages.ts";
 import { banking, rewrittenBanking } from "./banking.ts";
 

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../runtime/parts/allParts.ts";
 import { deploy } from "../../../runtime/system/deploy.ts";
 import { nextTurn } from "../../../runtime/wire/asyncContext.ts";
 import { UNLIMITED_TURN } from "../../../runtime/host/turnLimit.ts";

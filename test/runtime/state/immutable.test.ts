@@ -1,5 +1,5 @@
 import { Durable, On, Role } from "../../../decorators/index.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../runtime/parts/allParts.ts";
 import { messageTo } from "../../support/messages.ts";
 import { deploy } from "../../../runtime/system/deploy.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";

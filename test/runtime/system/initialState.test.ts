@@ -3,7 +3,7 @@ import { start } from "../../../runtime/embedded/start.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { startingValuesOf } from "../../../runtime/tcp/cluster/startingValues.ts";
 import { findDifference, type StartingValue } from "../../../runtime/state/constants/digests.ts";
-import { ALL_PARTS } from "../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../runtime/parts/allParts.ts";
 import { nodeShapeOf } from "../../../runtime/tcp/process/nodeProcess.ts";
 import { deploy } from "../../../runtime/system/deploy.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";

@@ -9,7 +9,7 @@ import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts"
 import { MessageList } from "../../../../runtime/wire/arrival.ts";
 import { directTransport } from "../../../../runtime/wire/transport.ts";
 import { createMessage } from "../../../../runtime/wire/message.ts";
-import { ALL_PARTS } from "../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../runtime/parts/allParts.ts";
 import { banking, rewrittenBanking } from "../../host/banking.ts";
 import { Network, select, send, until } from "../transport/network.ts";
 

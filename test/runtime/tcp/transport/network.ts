@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import type { Placement } from "../../../../runtime/tcp/cluster/clusterFile.ts";
 import { contractOf } from "../../../../runtime/tcp/cluster/contract.ts";
 import { NodeRuntime } from "../../../../runtime/host/nodeRuntime.ts";
-import { ALL_PARTS } from "../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../runtime/parts/allParts.ts";
 import type { Deployment } from "../../../../runtime/system/deployment.ts";
 import { listen, type Listener } from "../../../../runtime/tcp/transport/connection.ts";
 import { greetingOf, readGreeting } from "../../../../runtime/tcp/transport/handshake.ts";

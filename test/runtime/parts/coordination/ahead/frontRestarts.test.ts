@@ -1,5 +1,5 @@
 import { deploy } from "../../../../../runtime/system/deploy.ts";
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { nodeShapeOf } from "../../../../../runtime/tcp/process/nodeProcess.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../../../support/fixtures.ts";
 

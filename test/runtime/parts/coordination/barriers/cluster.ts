@@ -1,5 +1,5 @@
 /** Hosts every instance of the register. The test plays the client, and controls the network and the disks. */
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Deployment } from "../../../../../runtime/system/deployment.ts";
 import { deploy } from "../../../../../runtime/system/deploy.ts";

@@ -14,7 +14,7 @@ import { MessageList } from "../../../../../runtime/wire/arrival.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";
 import { FENCE, FENCE_PASSED } from "../../../../../runtime/wire/reservedHandlers.ts";
 import { directTransport, type Receive, type Transport } from "../../../../../runtime/wire/transport.ts";
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { start } from "../../../../support/start.ts";
 import { Network, select, until } from "../../../tcp/transport/network.ts";
 import { buildPrices, KINDS, step, type Step } from "./prices.ts";

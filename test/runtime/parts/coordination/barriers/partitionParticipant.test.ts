@@ -1,6 +1,6 @@
 import { After, Durable, On, Role, timers } from "../../../../../decorators/index.ts";
 import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { partitionOf } from "../../../../../runtime/wire/routing/partitionOf.ts";
 import { deploy } from "../../../../../runtime/system/deploy.ts";
 import { instances, system } from "../../../../../runtime/system/declareSystem.ts";

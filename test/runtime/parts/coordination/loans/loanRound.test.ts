@@ -10,7 +10,7 @@ import type { DeployedInstance } from "../../../../../runtime/wire/address.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Message } from "../../../../../runtime/wire/message.ts";
 import { ACKNOWLEDGEMENT, coordinationKind } from "../../../../../runtime/wire/reservedHandlers.ts";
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { SimulatedStorage } from "../../../../../tools/simulator/host/simulatedStorage.ts";
 import { messageTo } from "../../../../support/messages.ts";
 

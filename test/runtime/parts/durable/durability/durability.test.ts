@@ -1,5 +1,5 @@
 import { On, Role } from "../../../../../decorators/index.ts";
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import { messageTo } from "../../../../support/messages.ts";
 import { deploy } from "../../../../../runtime/system/deploy.ts";

@@ -1,7 +1,7 @@
 import { Durable, On, Role } from "riven";
 import { replayFields } from "../../../../../runtime/parts/durable/durability/durableReplay.ts";
 import { ComponentHost } from "../../../../../runtime/host/componentHost.ts";
-import { ALL_PARTS } from "../../../../../runtime/embedded/allParts.ts";
+import { ALL_PARTS } from "../../../../../runtime/parts/allParts.ts";
 import { deploy } from "../../../../../runtime/system/deploy.ts";
 import type { NodeClass } from "../../../../../runtime/system/system.ts";
 import { passiveDriver } from "../../../../../runtime/system/passiveDrivers.ts";

@@ -37,6 +37,10 @@ export interface Ambient {
   callPure?: CallPure | undefined;
   /** Answers the pure calls that no host answers. Present once a function has been given to the workers. */
   callPureInPlace?: CallPure;
+  /** Present while a node is being constructed. */
+  binding?: object | undefined;
+  /** True while no call may reach the object behind a sink. */
+  mutesSinks?: boolean | undefined;
   /** True once a loader has bound a module. */
   isLoaded?: true;
   /** The modules that a loader has bound, among them all that use promises or timers. */

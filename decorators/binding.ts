@@ -37,24 +37,20 @@ export function isBound(value: object): boolean {
   return (value as { readonly [BOUND]?: unknown })[BOUND] === true;
 }
 
-const CURRENT = Symbol.for("riven.binding");
-type Holder = { [CURRENT]?: NodeBinding | undefined };
-const holder = globalThis as Holder;
-
 /** Runs `construct` with `binding` as the current binding, then restores the previous one. */
 export function withBinding<T>(binding: NodeBinding, construct: () => T): T {
-  const before = holder[CURRENT];
-  holder[CURRENT] = binding;
+  const before = ambient.binding;
+  ambient.binding = binding;
   try {
     return construct();
   } finally {
-    holder[CURRENT] = before;
+    ambient.binding = before;
   }
 }
 
 /** Tests whether a node is being constructed, or runs a handler. Elsewhere, fields get stand-ins; see standIns.ts. */
 export function isInsideNode(): boolean {
-  return holder[CURRENT] !== undefined || ambient.scope !== globalThis;
+  return ambient.binding !== undefined || ambient.scope !== globalThis;
 }
 
 /**
@@ -63,7 +59,7 @@ export function isInsideNode(): boolean {
  * @throws Error when no node is being constructed, as in a handler.
  */
 export function currentBinding(caller: string): NodeBinding {
-  const binding = holder[CURRENT];
+  const binding = ambient.binding as NodeBinding | undefined;
   if (binding === undefined) {
     throw new Error(
       `${caller}() was called outside the construction of a node. ` +

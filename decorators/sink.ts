@@ -14,9 +14,6 @@ declare const IS_SINK: unique symbol;
  */
 export type Sink<T> = T & { readonly [IS_SINK]?: true };
 
-/** The symbol is registered so that two copies of this package in one process share it. */
-const MUTED = Symbol.for("riven.sinks.muted");
-
 /** The key under which a sink gives its object to another sink, as in `log.info.bind(log)`. */
 const TARGET = Symbol.for("riven.sinks.target");
 
@@ -53,12 +50,12 @@ export function sink<T extends object>(target: T | null | undefined): Sink<T> {
 
 /** Runs `work` without any call reaching the object behind a sink. */
 export function withMutedSinks<T>(work: () => T): T {
-  const before: unknown = Reflect.get(globalThis, MUTED);
-  Reflect.set(globalThis, MUTED, true);
+  const before = ambient.mutesSinks;
+  ambient.mutesSinks = true;
   try {
     return work();
   } finally {
-    Reflect.set(globalThis, MUTED, before);
+    ambient.mutesSinks = before;
   }
 }
 
@@ -70,7 +67,7 @@ let openCalls = 0;
 
 function wrap(target: unknown, receiver: unknown): unknown {
   const attempt = (use: (object: object) => unknown): unknown => {
-    if (Object(target) !== target || Reflect.get(globalThis, MUTED) === true) return undefined;
+    if (Object(target) !== target || ambient.mutesSinks === true) return undefined;
     // Its timers, promises and inputs are not the node's.
     const { scope } = ambient;
     ambient.scope = globalThis;

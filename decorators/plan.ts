@@ -38,9 +38,6 @@ type Listing<Method> = Method extends (...parameters: infer P) => void
 
 type ColumnOf<Message> = Message extends unknown ? keyof Message : never;
 
-/** The most partitions of one component. */
-export const MAX_PARTITIONS = 256;
-
 /** Combines the columns of a union of messages into one object type. */
 type AnyOf<Message> = {
   readonly [C in ColumnOf<Message>]: Message extends { readonly [D in C]?: infer Type } ? Type : never;

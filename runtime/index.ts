@@ -22,13 +22,8 @@ export { siblingDigest } from "./tcp/cluster/siblings.ts";
 export { type Contract, contractOf } from "./tcp/cluster/contract.ts";
 export { findConflicts, findLayoutDifference } from "./tcp/cluster/compatibility.ts";
 export { resetAmbient, runningScope } from "./host/scope/hostScope.ts";
-export {
-  declaredMembership,
-  deployMembership,
-  type Membership,
-  type Program,
-  serverInstances,
-} from "./system/membership.ts";
+export { declaredMembership, deployMembership, type Membership, type Program } from "./system/membership.ts";
+export { serverInstances } from "./system/targets.ts";
 export { findAgeProblem, nextGeneration } from "./tcp/cluster/history.ts";
 export { mergePayloads } from "./parts/coordination/barriers/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./parts/durable/durability/dataDirectory.ts";
@@ -39,7 +34,8 @@ export { DurableState } from "./parts/durable/durability/durableState.ts";
 export { describeProblems, inspectData, quote, readRecords } from "./parts/durable/durability/inspectData.ts";
 export type { JournalEntry } from "./state/journals.ts";
 export { ComponentHost } from "./host/componentHost.ts";
-export { type Watchdog, type HostCounters } from "./host/hostOptions.ts";
+export type { Watchdog } from "./host/hostOptions.ts";
+export type { HostCounters } from "./host/counters.ts";
 export type { DeadLetter, HandlerPermissions } from "./host/interfaces/step.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./system/replies.ts";
@@ -93,7 +89,8 @@ export { isWidening } from "./parts/durable/durability/isWidening.ts";
 export { printMismatch } from "./wire/schema/printMismatch.ts";
 export { FieldSlot } from "./state/changes.ts";
 export type { AccessListener, CellAspect, CellStep, StateMembrane, ViewTracker, ViewTraps } from "./state/membrane.ts";
-export { isImmutable, rawOf } from "./state/membraneViews.ts";
+export { rawOf } from "./state/membraneViews.ts";
+export { isImmutable } from "./parts/membrane/immutable.ts";
 export { isEntry } from "./state/isolatedEntries.ts";
 export { define } from "./state/properties.ts";
 export { forwardPrivateFields, isHidden, stateKeys } from "./state/hiddenProperties.ts";
@@ -132,17 +129,16 @@ export type { Storage } from "./host/interfaces/durablePart.ts";
 export { type TemporaryDirectory, temporaryDirectory } from "./parts/durable/storage/temporaryDirectory.ts";
 export type { DeployedRole, Deployment } from "./system/deployment.ts";
 export { type DeploymentOptions, deploy } from "./system/deploy.ts";
-export { issuingInstances } from "./system/membership.ts";
+export { issuingInstances } from "./system/targets.ts";
 export {
   listMisplacedEntries,
   type OwnedEntry,
   type Owner,
-  entriesOf,
-  isContainer,
   listEntries,
   ownersWithin,
   removeEntry,
 } from "./system/ownership.ts";
+export { entriesOf, isContainer } from "./state/walkReferences.ts";
 export { allInvariants } from "./system/invariants.ts";
 export type {
   Choose,
@@ -171,7 +167,8 @@ export { OutgoingStream } from "./batches/outgoingStream.ts";
 export { type Peer, PeerAddresses } from "./batches/peerAddresses.ts";
 export { type BatchSource, ReceivedBatch } from "./batches/receivedBatch.ts";
 export { TcpTransport, type TcpTransportOptions } from "./tcp/transport/tcpTransport.ts";
-export type { Backlog, Log, Receive } from "./wire/transport.ts";
+export type { Backlog, Receive } from "./wire/transport.ts";
+export type { Log } from "./wire/log.ts";
 export {
   type DeployedInstance,
   type DeployedNode,

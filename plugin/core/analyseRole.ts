@@ -12,7 +12,7 @@
  *     @On() raise() { this.limit++; }
  */
 import type { Definitions } from "../../decorators/schema.ts";
-import { ALL_INITIAL_TIMERS } from "../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS } from "../../decorators/conventions.ts";
 import { omitting } from "../../decorators/omittedArguments.ts";
 import { isPlainSchema } from "../../decorators/schemaTests.ts";
 import { hasKind, withDefaultFix, type Reason } from "../model/reason.ts";

@@ -1,5 +1,5 @@
 /** Resolves the names in a plan's `moves` to handlers, sends and fields. */
-import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/conventions.ts";
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";

@@ -1,6 +1,6 @@
 /** The numbers by which batches name handlers, nodes and instances. */
 import type { Deployment } from "../system/deployment.ts";
-import { serverInstances } from "../system/membership.ts";
+import { serverInstances } from "../system/targets.ts";
 import { unlistedInstance, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import type { Cause } from "../wire/cause.ts";
 import { NAME_ENTRY } from "./batchFormat.ts";

@@ -19,7 +19,7 @@ import { printInstance, printLogical, type DeployedInstance, type LogicalAddress
 import { CallerContext, inContextOf, inEmptyContext } from "../wire/asyncContext.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Message } from "../wire/message.ts";
-import { describeReset, type Reset } from "../wire/transport.ts";
+import { describeReset, type Reset } from "../wire/reset.ts";
 import { CallTable } from "./callTable.ts";
 import { ClientOutbox, takesSeveral, type ClientEndpoint } from "./clientOutbox.ts";
 import type { ClientRuntime } from "./clientRuntime.ts";

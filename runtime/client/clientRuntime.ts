@@ -12,7 +12,9 @@ import { printInstance, type DeployedInstance, type LogicalAddress } from "../wi
 import type { Arrival } from "../wire/arrival.ts";
 import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Message } from "../wire/message.ts";
-import { rateLimited, type Backlog, type Log, type Receive, type Reset, type Transport } from "../wire/transport.ts";
+import { rateLimited, type Log } from "../wire/log.ts";
+import type { Backlog, Receive, Transport } from "../wire/transport.ts";
+import type { Reset } from "../wire/reset.ts";
 
 export type Spans = typeof spans;
 

@@ -8,7 +8,7 @@ import type { Deployment } from "../system/deployment.ts";
 import type { Membership, Program } from "../system/membership.ts";
 import type { Ports } from "../system/system.ts";
 import type { Message } from "../wire/message.ts";
-import type { Log } from "../wire/transport.ts";
+import type { Log } from "../wire/log.ts";
 
 /** The options of {@link start}. */
 export interface StartOptions extends Program {

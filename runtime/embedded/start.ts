@@ -1,5 +1,5 @@
 /** Runs a whole system on the calling thread. */
-import { serverInstances } from "../system/membership.ts";
+import { serverInstances } from "../system/targets.ts";
 import type { OpenLog } from "../host/interfaces/durablePart.ts";
 import { NodeRuntime } from "../host/nodeRuntime.ts";
 import { type Receive, directTransport } from "../wire/transport.ts";

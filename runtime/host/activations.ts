@@ -12,26 +12,22 @@
  *   plan lets the handler *borrow*, it is undone silently, and a coordinator runs it again on copies of the entries: a
  *   *loan*.
  */
-import {
-  NATIVE_PROMISE,
-  type ContinuationScheduler,
-  type Thenable,
-  type TimerChange,
-  type TimerClock,
-} from "./interfaces/asyncPart.ts";
+import type { ContinuationScheduler, Thenable, TimerChange, TimerClock } from "./interfaces/asyncPart.ts";
+import { NATIVE_PROMISE, printableError, isStackOverflow } from "./thrownErrors.ts";
 import type { ActivationLog, LogWrite } from "./interfaces/durablePart.ts";
-import type { EntryPoint, InstanceEvent, StepOutcome } from "./interfaces/step.ts";
+import type { EntryPoint, StepOutcome } from "./interfaces/step.ts";
+import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "./scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
 import { InputError } from "../wire/schema/inputError.ts";
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { StateMembrane } from "../state/membrane.ts";
-import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise } from "../system/componentObject.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
-import type { HostCounters, Watchdog } from "./hostOptions.ts";
+import type { Watchdog } from "./hostOptions.ts";
+import type { HostCounters } from "./counters.ts";
 import type { Outbox } from "./outbox.ts";
 import type { NamedTimers } from "./interfaces/timersPart.ts";
 import type { OwnershipCheck } from "./ownershipCheck.ts";

@@ -6,7 +6,7 @@
  * the others, so each of those is only checked against its type, if it comes from a client, and counted on its channel.
  */
 import type { Channels } from "./interfaces/coordinationPart.ts";
-import type { InstanceEvent } from "./interfaces/step.ts";
+import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { References } from "../system/references.ts";
 import type { DeployedNode } from "../wire/address.ts";
 import type { Arrival } from "../wire/arrival.ts";

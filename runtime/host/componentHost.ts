@@ -10,7 +10,8 @@
  */
 import type { AwaitedEvent } from "./interfaces/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "./interfaces/coordinationPart.ts";
-import { type EntryPoint, InstanceEvent } from "./interfaces/step.ts";
+import type { EntryPoint } from "./interfaces/step.ts";
+import { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { Participant } from "./interfaces/participant.ts";
 import { resumptionOf, WATERMARK_PASSED } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
@@ -18,7 +19,8 @@ import { printInstance, printLogical, type DeployedInstance } from "../wire/addr
 import { requestMethodOf } from "../wire/routing/roleHandlers.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import { takingPayload, type Method } from "../system/componentObject.ts";
-import type { ComponentHostOptions, HostCounters, HostTimer } from "./hostOptions.ts";
+import type { ComponentHostOptions, HostTimer } from "./hostOptions.ts";
+import type { HostCounters } from "./counters.ts";
 import type { FieldSlot } from "../state/changes.ts";
 import type { Message } from "../wire/message.ts";
 import { handlersFor } from "./instanceRoutes.ts";

@@ -15,7 +15,7 @@
  */
 import { withBinding, type NodeBinding } from "../../decorators/binding.ts";
 import { describeDurableClasses } from "../../decorators/markers.ts";
-import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/conventions.ts";
 import type { ContinuationScheduler } from "./interfaces/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
@@ -28,18 +28,12 @@ import { Problems } from "./problems.ts";
 import { Turns } from "./turns.ts";
 import { Outbox } from "./outbox.ts";
 import type { LenderStorage, LoanInput, Participant, CoordinationContext } from "./interfaces/participant.ts";
-import {
-  type EntryPoint,
-  InstanceEvent,
-  type LoanSteps,
-  type StepOutcome,
-  type HandlerPermissions,
-} from "./interfaces/step.ts";
+import type { EntryPoint, LoanSteps, StepOutcome, HandlerPermissions } from "./interfaces/step.ts";
+import { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent, DeployedHandler } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { CoordinatorOfPartitions, sealedReplies } from "../system/coordinationLayout.ts";
-import { initialTrimmer } from "../system/ownership.ts";
 import { requestMethodOf } from "../wire/routing/roleHandlers.ts";
 import {
   constructComponent,
@@ -48,7 +42,8 @@ import {
   takingPayload,
   type Method,
 } from "../system/componentObject.ts";
-import { createCounters, type ComponentHostOptions, type HostTimer } from "./hostOptions.ts";
+import type { ComponentHostOptions, HostTimer } from "./hostOptions.ts";
+import { createCounters } from "./counters.ts";
 import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
 import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
 import type { Journals } from "../state/journals.ts";
@@ -471,7 +466,7 @@ export class HostAssembly {
     const { fields, canUndo } = this.membrane;
     if (canUndo) this.ownership?.protectShared(fields());
     checkEmpty(instance, fields(), this.routes.route?.startsEmpty ?? []);
-    const trim = initialTrimmer(deployment.table, instance);
+    const trim = this.options.parts.membrane?.initialTrimmer(deployment.table, instance);
     const recovered = this.durability?.recover(trim, thawsPayloads(this.routes.role)) ?? false;
     const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
     if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);

@@ -6,7 +6,7 @@
  * may lose the message.
  */
 import type { OpenHandlers, TimerClock } from "./interfaces/asyncPart.ts";
-import type { AheadCounters, ChannelCounters, ChannelsOptions } from "./interfaces/coordinationPart.ts";
+import type { ChannelsOptions } from "./interfaces/coordinationPart.ts";
 import type { Parts } from "./interfaces/parts.ts";
 import type { ActivationFailure, DeadLetter } from "./interfaces/step.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -81,38 +81,4 @@ export type Watchdog = <T>(run: () => T) => T;
 export interface HostTimer {
   readonly handler: string;
   readonly milliseconds: number;
-}
-
-export interface HostCounters extends ChannelCounters, AheadCounters {
-  activations: number;
-  failures: number;
-  sent: number;
-  deadLetters: number;
-  /** Messages whose payload or sender the handler does not accept. */
-  rejected: number;
-  /** Barrier rounds that this coordinator decided. */
-  rounds: number;
-  /** Activations that ended without effect, because they escalated or needed a wider loan. */
-  abandoned: number;
-}
-
-export function createCounters(): HostCounters {
-  return {
-    activations: 0,
-    failures: 0,
-    sent: 0,
-    deadLetters: 0,
-    rejected: 0,
-    rounds: 0,
-    abandoned: 0,
-    predicted: 0,
-    unpredicted: 0,
-    held: 0,
-    parked: 0,
-    parkedInVain: 0,
-    shed: 0,
-    stopped: 0,
-    fragments: 0,
-    fragmentsDropped: 0,
-  };
 }

@@ -16,17 +16,11 @@ import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress, UNLISTED } from "../wire/address.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
 import { printRejection } from "../wire/schema/inputError.ts";
-import {
-  describeReset,
-  type Backlog,
-  type Log,
-  type Reset,
-  type Transport,
-  rateLimited,
-  type Receive,
-} from "../wire/transport.ts";
+import type { Backlog, Transport, Receive } from "../wire/transport.ts";
+import { describeReset, type Reset } from "../wire/reset.ts";
+import { type Log, rateLimited } from "../wire/log.ts";
 import { ComponentHost } from "./componentHost.ts";
-import { createCounters, type HostCounters } from "./hostOptions.ts";
+import { createCounters, type HostCounters } from "./counters.ts";
 import { deliverInSpan } from "./fragmentSpans.ts";
 import { Inbox, type Recipient } from "./inbox.ts";
 import { openLookahead } from "./openLookahead.ts";

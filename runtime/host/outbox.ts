@@ -9,7 +9,8 @@
  */
 import type { ContinuationScheduler } from "./interfaces/asyncPart.ts";
 import type { Channels } from "./interfaces/coordinationPart.ts";
-import type { InstanceEvent, SendPolicy } from "./interfaces/step.ts";
+import type { SendPolicy } from "./interfaces/step.ts";
+import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import { copyBound } from "../wire/routing/copyBound.ts";
 import type { InternalChannel } from "../wire/routing/routingTable.ts";
 import type { HostScope } from "./scope/hostScope.ts";

@@ -1,6 +1,7 @@
 /** Counts what goes wrong in one instance, and tells the creator of its host. */
 import type { ActivationFailure, DeadLetter } from "./interfaces/step.ts";
-import type { ComponentHostOptions, HostCounters } from "./hostOptions.ts";
+import type { ComponentHostOptions } from "./hostOptions.ts";
+import type { HostCounters } from "./counters.ts";
 import { OwnershipError } from "./ownershipError.ts";
 import { printableError } from "./thrownErrors.ts";
 

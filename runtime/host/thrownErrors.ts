@@ -6,7 +6,7 @@
  */
 import { isNativeError } from "node:util/types";
 import { descriptorOf } from "../../decorators/metadata.ts";
-import { ERROR_CODES } from "../../decorators/reservedNames.ts";
+import { ERROR_CODES } from "../../decorators/conventions.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import type { ActivationFailure, DeadLetter } from "./interfaces/step.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
@@ -77,3 +77,9 @@ export function describeFailure(failure: ActivationFailure): string {
 export function describeDeadLetter({ instance, to, handler, reason }: DeadLetter): string {
   return `${printInstance(instance)}: dropped message ${handler} to ${printLogical(to)}, because ${reason}.`;
 }
+
+/** Explains a native promise in protocol code. */
+export const NATIVE_PROMISE =
+  "The handler uses a native promise, which would resume it outside an activation. If the promise comes from a library, " +
+  "model that service as an external role. If it comes from your own code, load that code through Riven: with the riven " +
+  "command, riven/transformer, riven/unplugin, or node --import riven/register.";

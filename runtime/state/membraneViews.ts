@@ -4,12 +4,9 @@
  *
  *     const cart = this.carts.get(m.id); // `this.carts` is the view of a Map, which is kept for good
  *     cart.items.push(m.item);           // `cart.items` is the view of an array, which lasts for this activation
- *
- * A small, deeply frozen record, such as one from a message, cannot change, and needs no view.
  */
 import { BOUND } from "../../decorators/binding.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
-import { isFixed } from "./fixedObjects.ts";
 
 /** Makes its argument the `this` of a subclass, which then adds its private fields to that object. */
 export const Existing = function (object: object): object {
@@ -96,81 +93,4 @@ export function rememberLattice(raw: object, view: object): object {
   views.set(raw, view);
   lattices.set(view, raw);
   return view;
-}
-
-/** Above this size, a Map is faster than a linear search. */
-const MAX_LINEAR_SEARCH = 12;
-
-/**
- * The views of records and arrays for one activation. They cannot outlive it, and most records are short-lived too, so
- * recreating a view costs less than the garbage collector's work for a WeakMap.
- */
-export class TemporaryViews {
-  readonly #raws: object[] = [];
-  readonly #views: object[] = [];
-  #many: Map<object, object> | undefined;
-
-  get isEmpty(): boolean {
-    return this.#raws.length === 0;
-  }
-
-  get(raw: object): object | undefined {
-    if (this.#raws.length === 0) return undefined;
-    if (this.#many !== undefined) return this.#many.get(raw);
-    const at = this.#raws.indexOf(raw);
-    return at < 0 ? undefined : this.#views[at];
-  }
-
-  remember(raw: object, view: object): object {
-    this.#raws.push(raw);
-    this.#views.push(view);
-    if (this.#many !== undefined) this.#many.set(raw, view);
-    else if (this.#raws.length > MAX_LINEAR_SEARCH)
-      this.#many = new Map(this.#raws.map((container, i) => [container, this.#views[i] ?? view]));
-    return view;
-  }
-
-  forEach(visit: (raw: object, view: object) => void): void {
-    this.#raws.forEach((raw, index) => visit(raw, this.#views[index] ?? raw));
-  }
-
-  clear(): void {
-    if (this.#many !== undefined) {
-      this.#many = undefined;
-      this.#raws.length = 0;
-      this.#views.length = 0;
-    }
-    // Popping preserves the arrays' capacity.
-    while (this.#raws.length !== 0) {
-      this.#raws.pop();
-      this.#views.pop();
-    }
-  }
-}
-
-/** The most properties that a small record can have, counting those of nested records. */
-const FEW_PROPERTIES = 24;
-
-/** The number of properties that may still be inspected. The budget is small because the test runs on every access. */
-let budget = 0;
-
-/**
- * Tests whether a value is a small, deeply frozen record, as those from messages are. Such a record needs no view.
- * Collections and bytes never qualify.
- */
-export function isImmutable(value: object): boolean {
-  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
-  budget = FEW_PROPERTIES;
-  return isFrozenThroughout(value);
-}
-
-function isFrozenThroughout(record: object): boolean {
-  if (!isFixed(record)) return false;
-  for (const name in record) {
-    const value = (record as Readonly<Record<string, unknown>>)[name];
-    if (--budget < 0) return false;
-    if (typeof value !== "object" || value === null) continue;
-    if (Object.getPrototypeOf(value) !== Object.prototype || !isFrozenThroughout(value)) return false;
-  }
-  return true;
 }

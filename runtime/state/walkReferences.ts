@@ -9,7 +9,7 @@ import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
 import { isConstant } from "./fixedObjects.ts";
 import { isDate } from "../wire/codec/dates.ts";
-import { isMap, isSet, kindOf } from "../wire/codec/plainData.ts";
+import { isMap, isSet, kindOf, uncheckedEntries } from "../wire/codec/plainData.ts";
 import { rawOf } from "./membraneViews.ts";
 import { stateKeys } from "./hiddenProperties.ts";
 
@@ -103,4 +103,14 @@ export function mayCapture(value: object): boolean {
 export function isOwnAccessor(object: object, name: string): boolean {
   const property = Object.getOwnPropertyDescriptor(object, name);
   return property !== undefined && !("value" in property);
+}
+
+export function isContainer(value: unknown): value is object {
+  if (typeof value !== "object" || value === null) return false;
+  return kindOf(value) !== "bytes" && !isDate(value);
+}
+
+/** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */
+export function entriesOf(container: object): Iterable<readonly [key: unknown, value: unknown]> {
+  return container instanceof Map || container instanceof Set ? uncheckedEntries(container) : dataEntries(container);
 }

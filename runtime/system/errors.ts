@@ -8,7 +8,7 @@
  */
 import { ambient } from "../../decorators/ambient.ts";
 import { descriptorOf } from "../../decorators/metadata.ts";
-import { BUILT_IN_ERRORS, ERROR_CODES } from "../../decorators/reservedNames.ts";
+import { BUILT_IN_ERRORS, ERROR_CODES } from "../../decorators/conventions.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";

@@ -6,7 +6,7 @@
  *
  * The leader's node gets four instances, `main` and three partitions of `collector`, and each participant gets one.
  */
-import { initialInterval, isInitialTimer } from "../../decorators/reservedNames.ts";
+import { initialInterval, isInitialTimer } from "../../decorators/conventions.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, type Trigger } from "../../decorators/markers.ts";
 import type { FrozenRole } from "../state/constants/roleParts.ts";

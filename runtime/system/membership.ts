@@ -12,7 +12,7 @@ import { deploy, type DeploymentOptions } from "./deploy.ts";
 import type { ExternalClients, RewrittenSystem, SystemDefinition } from "./system.ts";
 import { configurationOf, externalClientsOf, externalIds } from "./systemNodes.ts";
 import { passiveClients, passiveDriver } from "./passiveDrivers.ts";
-import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
+import type { LogicalAddress } from "../wire/address.ts";
 import { DEFAULT_DEADLINE } from "../../decorators/markers.ts";
 
 /** The code that processes and clients run. */
@@ -152,14 +152,4 @@ function requireSameNames(kind: string, declared: readonly string[], listed: obj
   const [ours, theirs] = [declared, Object.keys(listed)].map((names) => names.toSorted().join(", ") || "none");
   if (ours === theirs) return;
   throw new Error(`The system has the ${kind} ${String(ours)}, but its configuration lists ${String(theirs)}.${hint}`);
-}
-
-/** Lists the instances of the roles that are not external. They precede those of external roles. */
-export function serverInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
-  return instances.filter(({ role }) => roles.get(role)?.external === false);
-}
-
-/** Lists the external instances that issue operations. */
-export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
-  return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
 }

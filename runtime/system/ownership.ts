@@ -6,13 +6,12 @@
  * Every partition runs this initialiser, and then drops the entries that others own. An entry of another partition in a
  * log is therefore *misplaced*: it shows that a key function has changed since the log was written.
  */
-import { kindOf, uncheckedEntries } from "../wire/codec/plainData.ts";
+import { uncheckedEntries } from "../wire/codec/plainData.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { partitionOf } from "../wire/routing/partitionOf.ts";
 import type { ComponentRoute, KeyValue, RoutingTable } from "../wire/routing/routingTable.ts";
-import { isDate } from "../wire/codec/dates.ts";
 import { memberOf, partOf } from "../wire/routing/fieldPaths.ts";
-import { dataEntries, iterateDataEntries } from "../state/walkReferences.ts";
+import { iterateDataEntries, isContainer } from "../state/walkReferences.ts";
 
 export type Owner = NonNullable<ComponentRoute["owners"]>[string];
 
@@ -118,16 +117,6 @@ export function initialTrimmer(
 export function removeEntry(container: object, key: unknown): void {
   if (container instanceof Map || container instanceof Set) container.delete(key);
   else Reflect.deleteProperty(container, String(key));
-}
-
-export function isContainer(value: unknown): value is object {
-  if (typeof value !== "object" || value === null) return false;
-  return kindOf(value) !== "bytes" && !isDate(value);
-}
-
-/** Lists keys with their values. A member of a set is its own key; the indexes of an array are property names. */
-export function entriesOf(container: object): Iterable<readonly [key: unknown, value: unknown]> {
-  return container instanceof Map || container instanceof Set ? uncheckedEntries(container) : dataEntries(container);
 }
 
 /** Wraps the keys in an unbounded list that throws {@link DeeperKeyNeeded} when an unknown key is read. */

@@ -1,7 +1,8 @@
 /** The interface through which hosts and clients send to a node with a coordinator. */
 import type { DeployedInstance } from "../wire/address.ts";
 import type { Message } from "../wire/message.ts";
-import type { Log, Transport } from "../wire/transport.ts";
+import type { Transport } from "../wire/transport.ts";
+import type { Log } from "../wire/log.ts";
 import type { Deployment } from "./deployment.ts";
 
 /** Keeps the order of the messages that the instances of one process send to a node with a coordinator. */

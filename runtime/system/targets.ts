@@ -1,7 +1,7 @@
 /** Finds the node and the route that a send statement, or a call of an application, names. */
 import { unlistedInstance, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { followPath } from "../wire/routing/fieldPaths.ts";
-import type { DeployedHandler, DeployedRole } from "./deployment.ts";
+import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
 
 /** The node that a reference names. `node` is undefined when the deployment has no node with that id. */
 export interface ReferencedNode {
@@ -33,4 +33,14 @@ export function receives({ handlers }: DeployedRole, message: string): boolean {
   const direct = handlers.get(message);
   if (direct !== undefined) return !direct.internal && direct.message === message;
   return [...handlers.values()].some((handler) => handler.message === message);
+}
+
+/** Lists the instances of the roles that are not external. They precede those of external roles. */
+export function serverInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
+  return instances.filter(({ role }) => roles.get(role)?.external === false);
+}
+
+/** Lists the external instances that issue operations. */
+export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
+  return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
 }

@@ -2,7 +2,7 @@
  * Finds a thread that is stuck in a method, such as `@Ask() spin() { for (;;); }`. It can report nothing itself, so it
  * notes each method in shared memory, and the main thread looks at that once a second.
  */
-import { ALL_INITIAL_TIMERS } from "../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS } from "../../decorators/conventions.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";
 
 /** The cells of the memory: a count of the methods that have begun, and the number of the running one, or 0. */

@@ -1,6 +1,6 @@
 /** Runs the instances of an embedded system in worker threads. */
 import { workerData } from "node:worker_threads";
-import { MAX_PARTITIONS } from "../../decorators/plan.ts";
+import { MAX_PARTITIONS } from "../../decorators/conventions.ts";
 import { ChangeWatch } from "../state/constants/changeWatch.ts";
 import { findCallersCopy } from "../state/constants/constantParts.ts";
 import { digestsOfConstant, findDifference, type StartingValue } from "../state/constants/digests.ts";
@@ -8,7 +8,7 @@ import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { partsOfRole } from "../state/constants/roleParts.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import type { Deployment } from "../system/deployment.ts";
-import { serverInstances } from "../system/membership.ts";
+import { serverInstances } from "../system/targets.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
 import { embedSystem } from "../embedded/embed.ts";
 import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "../embedded/embeddedSystem.ts";

@@ -3,7 +3,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import type { Deployment } from "../system/deployment.ts";
-import { serverInstances } from "../system/membership.ts";
+import { serverInstances } from "../system/targets.ts";
 import { UNLISTED, type DeployedInstance } from "../wire/address.ts";
 import type { Message } from "../wire/message.ts";
 import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";

@@ -2,7 +2,7 @@
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
 import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import type { PortCalls } from "../host/interfaces/asyncPart.ts";
-import { serverInstances } from "../system/membership.ts";
+import { serverInstances } from "../system/targets.ts";
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { Message } from "../wire/message.ts";
 import { requireStack } from "../wire/requireStack.ts";

@@ -17,7 +17,7 @@ import { describeRole, moduleOfRole } from "../../decorators/markers.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
 import { findCurrentSources, pathOfModule } from "../system/requireCurrent.ts";
-import type { Log } from "../wire/transport.ts";
+import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
 import { attachedBuilds } from "../embedded/attachBuild.ts";
 import { BUNDLER_HELP, isTypeScript, loadBuiltServices, pathOfRole, requireLoadable } from "./builtServices.ts";

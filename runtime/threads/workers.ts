@@ -2,7 +2,7 @@
 import { clearInterval, setInterval } from "node:timers";
 import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
 import { describeError } from "../system/errors.ts";
-import type { Log } from "../wire/transport.ts";
+import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
 import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";

@@ -6,7 +6,7 @@
  *
  * The events that resume this handler are called `charge@reply`, or `charge@deadline`, and `buy@timer`.
  */
-import { ALL_INITIAL_TIMERS } from "../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS } from "../../decorators/conventions.ts";
 
 /**
  * The control messages of the barrier.

@@ -11,6 +11,7 @@ import type { Arrival } from "./arrival.ts";
 import type { Message } from "./message.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "./address.ts";
 import { resumptionOf } from "./reservedHandlers.ts";
+import type { Log } from "./log.ts";
 
 /** Logs a request to a client that is not connected. Other messages to a client that has left are routine. */
 export function reportAbsentClient({ destination, handler, ask }: Message, log: Log): void {
@@ -37,21 +38,6 @@ export interface Backlog {
   readonly held: number;
   /** The part of {@link held} that waits for a sync. */
   readonly unsynced: number;
-}
-
-/** The end of a link. Messages that were on their way, in either direction, may be lost. */
-export interface Reset {
-  /** The instances of the peer. */
-  readonly instances: readonly DeployedInstance[];
-  /** `disconnected` means that one end has given up the link, as a server does with a slow client. */
-  readonly reason: "restarted" | "disconnected";
-  /** The ids of the requests that have not left, and wait for the next link. */
-  readonly unsent: ReadonlySet<string | undefined>;
-}
-
-/** Words a reset for the error of a call. */
-export function describeReset({ reason }: Reset): string {
-  return reason === "restarted" ? "the node restarted" : "the link to the node was cut off";
 }
 
 export interface Transport {
@@ -88,21 +74,5 @@ export function directTransport(deliver: (messages: readonly Message[]) => void)
       counters.writes++;
     },
     close: () => Promise.resolve(),
-  };
-}
-
-/** Receives one line about a non-fatal problem or, with the level `info`, about a normal event. */
-export type Log = (line: string, level?: "info") => void;
-
-const LINES_PER_MINUTE = 20;
-
-/** Wraps a log so that a flood of problems cannot fill it. `notice` follows the last line of a minute. */
-export function rateLimited(log: Log, notice: string): Log {
-  let since = 0;
-  let lines = 0;
-  return (line, ...level) => {
-    if (Date.now() - since > 60_000) [since, lines] = [Date.now(), 0];
-    if (++lines <= LINES_PER_MINUTE) log(line, ...level);
-    if (lines === LINES_PER_MINUTE) log(notice, ...level);
   };
 }

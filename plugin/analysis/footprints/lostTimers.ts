@@ -10,7 +10,7 @@
  *
  *     @OnRecover() resume() { for (const id of this.seen) this.timers.due.set(1000, id); }
  */
-import { isInitialTimer } from "../../../decorators/reservedNames.ts";
+import { isInitialTimer } from "../../../decorators/conventions.ts";
 import { findStateField, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";

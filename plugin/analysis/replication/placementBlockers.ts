@@ -10,7 +10,7 @@
  * The same handlers are refused if only `rows` is durable. After a crash, the coordinator replays `raise` on the
  * partitions that have not logged it, so only those would have the new `epoch`.
  */
-import { ALL_INITIAL_TIMERS } from "../../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS } from "../../../decorators/conventions.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
 import {

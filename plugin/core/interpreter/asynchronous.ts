@@ -12,7 +12,7 @@
  *     private async save(id: string) { this.totals.set(id, 0); }
  *     @On() async open(m: { id: string }) { const saved = this.save(m.id); this.last = m.id; await saved; }
  */
-import { ERROR_CODES } from "../../../decorators/reservedNames.ts";
+import { ERROR_CODES } from "../../../decorators/conventions.ts";
 import type { Reason } from "../../model/reason.ts";
 import { CONTINUATION, REPLY } from "../../model/effect.ts";
 import type { HeapObject } from "../domain/heap.ts";

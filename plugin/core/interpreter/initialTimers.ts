@@ -16,7 +16,7 @@
  * - Otherwise one inexact handler, `constructor#timers`, covers all callbacks. It reads each timer that a handler may
  *   clear, which keeps the two in one component.
  */
-import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/conventions.ts";
 import { CONTINUATION, type OpaqueConstruct } from "../../model/effect.ts";
 import type { Operator } from "../../model/operator.ts";
 import { memberOfField } from "../../model/protocol.ts";

@@ -3,7 +3,7 @@
  * constructors and field initialisers that give these members their first values. Initialisers that may throw stay too.
  */
 import { ts } from "ts-morph";
-import { isInitialTimer } from "../../../decorators/reservedNames.ts";
+import { isInitialTimer } from "../../../decorators/conventions.ts";
 import type { Identities } from "../../core/declarations.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { thisBinder } from "../../frontend/regions/statements.ts";

@@ -1,6 +1,6 @@
 /** Reads the components of a plan from the second argument of `plan`. */
 import { Node, type CallExpression, type Expression } from "ts-morph";
-import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
+import { MAX_PARTITIONS } from "../../../decorators/conventions.ts";
 import { names } from "../../analysis/quote.ts";
 import { suggestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";

@@ -1,6 +1,6 @@
 /** Reads what `@Service` implies: a plan that partitions the class, and a client that calls it. */
 import type { Expression } from "ts-morph";
-import { SERVICE_CLIENT } from "../../../decorators/reservedNames.ts";
+import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";

@@ -1,6 +1,6 @@
 /** Derives the one description of a protocol's types that validation, storage and generated clients share. */
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
-import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/conventions.ts";
 import { ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
 import { usesScheduler, type Effect } from "../../model/effect.ts";

@@ -164,9 +164,3 @@ export interface TimerClock {
   beginTurn?(): void;
   endTurn?(): void;
 }
-
-/** Explains a native promise in protocol code. */
-export const NATIVE_PROMISE =
-  "The handler uses a native promise, which would resume it outside an activation. If the promise comes from a library, " +
-  "model that service as an external role. If it comes from your own code, load that code through Riven: with the riven " +
-  "command, riven/transformer, riven/unplugin, or node --import riven/register.";

@@ -9,7 +9,7 @@
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeRole } from "../../../decorators/markers.ts";
 import { isObject } from "../../wire/codec/plainData.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import type { Message } from "../../wire/message.ts";
 
 /** Follows the queue of an inbox, whose oldest message is its *head*. */

@@ -6,12 +6,19 @@
  */
 import type { FieldSlot } from "../../state/changes.ts";
 import type { AccessListener, RestrictedLocation, StateGuard, StateMembrane } from "../../state/membrane.ts";
+import type { InstanceAddress } from "../../wire/address.ts";
+import type { RoutingTable } from "../../wire/routing/routingTable.ts";
 import type { ContinuationScheduler } from "./asyncPart.ts";
 import type { ActivationLog } from "./durablePart.ts";
 
 export interface MembranePart {
   createMembrane(instance: object, options: MembraneOptions): StateMembrane;
   createLoanViews(): LoanViews;
+  /** Returns the function that removes the entries of other partitions from the initial value of a field. */
+  initialTrimmer(
+    table: RoutingTable,
+    instance: InstanceAddress,
+  ): ((field: string, initial: unknown) => boolean) | undefined;
 }
 
 export interface MembraneOptions {

@@ -13,7 +13,8 @@ import type { LoanViews } from "./membranePart.ts";
 import type { RuntimeState } from "../../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../../wire/address.ts";
 import type { NodeReference } from "../../system/references.ts";
-import type { LoanSteps, InstanceEvent, StepOutcome } from "./step.ts";
+import type { LoanSteps, StepOutcome } from "./step.ts";
+import type { InstanceEvent } from "./instanceEvent.ts";
 import type { ComponentRoute } from "../../wire/routing/routingTable.ts";
 
 /** The services that a host provides to its {@link Participant}. */

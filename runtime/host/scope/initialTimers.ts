@@ -8,7 +8,7 @@
  * becomes the periodic handler `constructor#1`, which has one route. If the table lacks a timer that the constructor of
  * such a node starts, the node fails to start.
  */
-import { ALL_INITIAL_TIMERS, initialInterval, isInitialTimer } from "../../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS, initialInterval, isInitialTimer } from "../../../decorators/conventions.ts";
 import type { DeployedRole } from "../../system/deployment.ts";
 import type { DeployedInstance } from "../../wire/address.ts";
 

@@ -4,7 +4,7 @@
  */
 import { isPromise } from "node:util/types";
 import { OPAQUE } from "../../../decorators/ambient.ts";
-import { NATIVE_PROMISE } from "../../host/interfaces/asyncPart.ts";
+import { NATIVE_PROMISE } from "../../host/thrownErrors.ts";
 import { running, type Continuations, type OriginActivation } from "./continuations.ts";
 
 type Handler = ((value: never) => unknown) | null | undefined;

@@ -3,7 +3,8 @@
  * keep a copy of their content between activations, and are compared without being exposed. That is much cheaper, and
  * keeps the other handlers of the activation from holding them too.
  */
-import { isImmutable, isPlainRecord } from "../../state/membraneViews.ts";
+import { isPlainRecord } from "../../state/membraneViews.ts";
+import { isImmutable } from "./immutable.ts";
 import { mayCapture } from "../../state/walkReferences.ts";
 import { forEachEntry, put, type Content } from "./heldContent.ts";
 import { leaderOf, Weak, type KeysAndValues, type SuspendedActivation, type Idle } from "../async/holders.ts";

@@ -19,16 +19,16 @@ import type {
 import { replaceIn, type ParentLink } from "./parentLinks.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
-  isImmutable,
   isPlainRecord,
   isView,
-  TemporaryViews,
   quickViewOf,
   rawOf,
   rememberLattice,
   rememberView,
   viewOf,
 } from "../../state/membraneViews.ts";
+import { isImmutable } from "./immutable.ts";
+import { TemporaryViews } from "./temporaryViews.ts";
 import { OpenRecords } from "./openRecords.ts";
 import { TrackedArray } from "./trackedArray.ts";
 import { TrackedMap } from "./trackedMap.ts";

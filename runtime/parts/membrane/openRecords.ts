@@ -2,7 +2,8 @@
  * A handler receives small records without a proxy. Their content is saved first and compared when the handler returns,
  * which is cheaper than a proxy trap on every property access.
  */
-import { isImmutable, rawOf } from "../../state/membraneViews.ts";
+import { rawOf } from "../../state/membraneViews.ts";
+import { isImmutable } from "./immutable.ts";
 import { CANNOT_FREEZE, hasNameList, Overwritten, restoreRecord, Restructured } from "./trackedRecord.ts";
 import { define, type RawRecord } from "../../state/properties.ts";
 import { isCollection, isObject } from "../../wire/codec/plainData.ts";

@@ -6,7 +6,8 @@ import { printMismatch } from "../../wire/schema/printMismatch.ts";
 import type { Deployment } from "../../system/deployment.ts";
 import { roleOf } from "../../wire/routing/roleHandlers.ts";
 import { findPartitionsProblem } from "../../wire/routing/withPartitions.ts";
-import { deployMembership, serverInstances, type Membership, type Program } from "../../system/membership.ts";
+import { deployMembership, type Membership, type Program } from "../../system/membership.ts";
+import { serverInstances } from "../../system/targets.ts";
 import { configurationOf } from "../../system/systemNodes.ts";
 import { printInstance, type DeployedInstance, type LogicalAddress } from "../../wire/address.ts";
 

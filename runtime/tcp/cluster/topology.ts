@@ -1,7 +1,8 @@
 /** Lets a client follow a cluster whose partitions are no longer those of its own build and cluster file. */
 import type { RoleRoutes } from "../../wire/routing/routingTable.ts";
 import type { Deployment } from "../../system/deployment.ts";
-import { deployMembership, serverInstances, type Program } from "../../system/membership.ts";
+import { deployMembership, type Program } from "../../system/membership.ts";
+import { serverInstances } from "../../system/targets.ts";
 import { printInstance, type LogicalAddress } from "../../wire/address.ts";
 import { checkClusterFile, type ClusterFile } from "./clusterFile.ts";
 

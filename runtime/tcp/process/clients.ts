@@ -7,7 +7,7 @@ import type { Deployment } from "../../system/deployment.ts";
 import { DRAIN_MILLISECONDS } from "../../system/lifetime.ts";
 import { declaredMembership, deployMembership, type Program } from "../../system/membership.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../../wire/address.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import { SUFFIX_MARK } from "../cluster/clusterFile.ts";
 import { openAccess, watchAccess, type AccessOptions, type ClusterAccess } from "../transport/clusterAccess.ts";
 import { RefusedError, type Hello } from "../transport/handshake.ts";

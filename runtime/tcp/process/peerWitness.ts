@@ -9,7 +9,7 @@ import { findMismatch } from "../../wire/schema/findMismatch.ts";
 import type { ClusterAccess } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
 import { refuse, type Witness } from "../transport/handshake.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import { isCertifiedFor, sendCommand } from "./operator.ts";
 import { testimonyOf, type ProcessDirectory } from "./processDirectory.ts";
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as elapse } from "node:timers/promises";
 import { findDifference, type StartingValue } from "../../state/constants/digests.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import type { NodeShape } from "../cluster/agreement.ts";
 import type { ClusterProcess } from "../cluster/clusterFile.ts";
 import { keyedValues } from "../cluster/siblings.ts";

@@ -4,7 +4,7 @@ import { openAccess, type AccessOptions } from "../transport/clusterAccess.ts";
 import { listen, type Connection } from "../transport/connection.ts";
 import { readGreeting, refuse } from "../transport/handshake.ts";
 import { OPERATOR } from "../transport/security.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import { monitorAddressOf, type MonitorOptions, startMonitor } from "./monitor.ts";
 
 /** Takes over the connection of a data command, or returns false if another one holds the process. */

@@ -17,7 +17,7 @@ import { openAccess, watchAccess, type AccessOptions } from "../transport/cluste
 import type { Connection } from "../transport/connection.ts";
 import { refuse, RefusedError } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import { printInstance, printLogical, type DeployedInstance } from "../../wire/address.ts";
 import { monitorAddressOf, startMonitor, type Monitor, type MonitorOptions } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";

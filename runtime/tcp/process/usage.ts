@@ -1,4 +1,4 @@
-import { createCounters, type HostCounters } from "../../host/hostOptions.ts";
+import { createCounters, type HostCounters } from "../../host/counters.ts";
 import type { NodeRuntime } from "../../host/nodeRuntime.ts";
 
 /** The work of a process so far. The times count from its start, and the counters from that of its incarnation. */

@@ -8,7 +8,7 @@ import {
 } from "../cluster/clusterFile.ts";
 import type { Security } from "./connection.ts";
 import { Credentials } from "./security.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 
 export interface AccessOptions {
   /** The path of `riven.cluster.json`, which is read again when it changes, or its content. */

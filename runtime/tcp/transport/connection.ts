@@ -6,7 +6,7 @@ import { MAX_FRAME_BYTES, MAX_SIBLING_FRAME_BYTES } from "../../wire/message.ts"
 import { chooseDisplaced, type Contender } from "./displacement.ts";
 import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { expiryOfPeer, identitiesOf, type Credentials } from "./security.ts";
-import { type Log, rateLimited } from "../../wire/transport.ts";
+import { type Log, rateLimited } from "../../wire/log.ts";
 import { ByteBlock } from "../../wire/codec/block.ts";
 import { FrameError } from "../../batches/batchFormat.ts";
 import { frameOf, FrameReader, type OnBody } from "./frames.ts";

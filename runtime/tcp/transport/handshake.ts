@@ -11,7 +11,7 @@ import { findMismatch } from "../../wire/schema/findMismatch.ts";
 import { type LogicalAddress, type DeployedInstance, printLogical } from "../../wire/address.ts";
 import type { Connection, Security } from "./connection.ts";
 import type { Deployment } from "../../system/deployment.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 import type { LinkOwner, Link } from "./link.ts";
 import { ComparisonLimit } from "./comparisonLimit.ts";
 import { findLayoutDifference, findIncompatibility, partyOf } from "../cluster/compatibility.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from "node:tls";
 import { SUFFIX_MARK } from "../cluster/clusterFile.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
-import type { Log } from "../../wire/transport.ts";
+import type { Log } from "../../wire/log.ts";
 
 /** The names of the files in a TLS directory, which are those of a Kubernetes secret. */
 export const TLS_FILES = { ca: "ca.crt", cert: "tls.crt", key: "tls.key" } as const;

@@ -22,15 +22,9 @@ import {
   hasInstances,
 } from "./handshake.ts";
 import { Link, TICK_MILLISECONDS, type LinkOwner, type PeerCounters } from "./link.ts";
-import {
-  reportAbsentClient,
-  type Backlog,
-  type Log,
-  type Reset,
-  type Transport,
-  type TransportCounters,
-  rateLimited,
-} from "../../wire/transport.ts";
+import { reportAbsentClient, type Backlog, type Transport, type TransportCounters } from "../../wire/transport.ts";
+import type { Reset } from "../../wire/reset.ts";
+import { type Log, rateLimited } from "../../wire/log.ts";
 import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.ts";
 import { FlowControl, type FlowOptions } from "./flowControl.ts";
 import { type Arrival, MessageList } from "../../wire/arrival.ts";

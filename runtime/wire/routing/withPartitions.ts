@@ -6,7 +6,7 @@
  * With `--partitions 8`, `collector` gets eight partitions. `main` keeps its single one, because the compiler has not
  * proved that it can be partitioned.
  */
-import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
+import { MAX_PARTITIONS } from "../../../decorators/conventions.ts";
 import type { RoutingTable } from "./routingTable.ts";
 
 /**

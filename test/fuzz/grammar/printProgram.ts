@@ -1,5 +1,5 @@
 /** Turns a derivation into a module with one role, and the messages for it. */
-import { initialInterval } from "../../../decorators/reservedNames.ts";
+import { initialInterval } from "../../../decorators/conventions.ts";
 import { COLUMNS, MEMBERS, MODULE, OBSERVATIONS } from "./declarations.ts";
 import {
   enter,

@@ -3,7 +3,7 @@ import { ALL_PARTS } from "../../../runtime/parts/allParts.ts";
 import { messageTo } from "../../support/messages.ts";
 import { deploy } from "../../../runtime/system/deploy.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
-import { isImmutable } from "../../../runtime/state/membraneViews.ts";
+import { isImmutable } from "../../../runtime/parts/membrane/immutable.ts";
 import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import type { Storage } from "../../../runtime/host/interfaces/durablePart.ts";
 import type { ActivationFailure } from "../../../runtime/host/interfaces/step.ts";

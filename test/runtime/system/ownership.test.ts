@@ -1,4 +1,4 @@
-import { entriesOf } from "../../../runtime/system/ownership.ts";
+import { entriesOf } from "../../../runtime/state/walkReferences.ts";
 
 it("lists the entries of a record without running its getters", () => {
   const ids = {

@@ -6,7 +6,7 @@
  * Bisection on the bound is therefore exact without the flush term, which couples neighbours. Moving single machines
  * then accounts for that term.
  */
-import { MAX_PARTITIONS } from "../../../decorators/plan.ts";
+import { MAX_PARTITIONS } from "../../../decorators/conventions.ts";
 import type { Trial } from "../../../plugin/internal.ts";
 import { total } from "../../collections.ts";
 import type { Calibration } from "../measure/measurements.ts";

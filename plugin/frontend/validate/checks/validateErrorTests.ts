@@ -6,7 +6,7 @@
  * This is accepted if the protocol exports `Declined`, or if only the role's own code throws it.
  */
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type Identifier } from "ts-morph";
-import { BUILT_IN_ERRORS } from "../../../../decorators/reservedNames.ts";
+import { BUILT_IN_ERRORS } from "../../../../decorators/conventions.ts";
 import { classesOf, errorClassesOf } from "../../read/classesOf.ts";
 import { packageOf } from "../../read/decoratedClasses.ts";
 import { symbolOf, valueExports } from "../../syntax/declarationOf.ts";

@@ -1,5 +1,5 @@
 /** Checks that each service can start by itself, with the application as its only client (RVN196). */
-import { SERVICE_CLIENT } from "../../../../decorators/reservedNames.ts";
+import { SERVICE_CLIENT } from "../../../../decorators/conventions.ts";
 import { modulesLoaded } from "../../project/modulesReached.ts";
 import { findImport } from "../../project/scanModule.ts";
 import { rivenCall } from "../../syntax/riven/rivenName.ts";

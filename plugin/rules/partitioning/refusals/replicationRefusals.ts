@@ -16,7 +16,7 @@ import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { reasonParts, type ReasonKind } from "../../../model/reason.ts";
 import { printTerm } from "../../../model/printTerm.ts";
-import { ALL_INITIAL_TIMERS } from "../../../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS } from "../../../../decorators/conventions.ts";
 import { isWhole } from "../../../analysis/replication/partitionedState.ts";
 import type { StatePlacement } from "../../../analysis/replication/placeState.ts";
 import type { PlacementBlocker } from "../../../analysis/replication/placementBlockers.ts";

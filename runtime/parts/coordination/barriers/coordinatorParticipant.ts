@@ -7,7 +7,7 @@ import type { RuntimeState } from "../../../state/runtimeState.ts";
 import { NodeReference } from "../../../system/references.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "../../../wire/address.ts";
 import type { BorrowingHost, CoordinationContext, Participant } from "../../../host/interfaces/participant.ts";
-import type { InstanceEvent } from "../../../host/interfaces/step.ts";
+import type { InstanceEvent } from "../../../host/interfaces/instanceEvent.ts";
 import { decodePayload } from "../../../wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";
 import type { Loan } from "../loans/loanRound.ts";

@@ -3,10 +3,11 @@
  * incarnation in one order, so counting them gives each the same number everywhere.
  */
 import type { CoordinationContext, Participant } from "../../../host/interfaces/participant.ts";
-import type { InstanceEvent } from "../../../host/interfaces/step.ts";
+import type { InstanceEvent } from "../../../host/interfaces/instanceEvent.ts";
 import { ownerOf } from "../../../wire/routing/ownerOf.ts";
 import { partitionOf } from "../../../wire/routing/partitionOf.ts";
-import { entriesOf, isContainer, removeEntry } from "../../../system/ownership.ts";
+import { removeEntry } from "../../../system/ownership.ts";
+import { entriesOf, isContainer } from "../../../state/walkReferences.ts";
 import { createSendPolicy } from "../barriers/sendPolicy.ts";
 import type { Message } from "../../../wire/message.ts";
 

@@ -1,7 +1,8 @@
 /** Writes log records, in the format of durableRecord.ts, straight from the state and the undo log. */
 import { contentOf, isLattice, type Lattice } from "../../../../decorators/lattice.ts";
 import type { ChangeListener, FieldSlot, OverlaidCollection, StateActivity } from "../../../state/changes.ts";
-import { isImmutable, rawOf, viewOf } from "../../../state/membraneViews.ts";
+import { rawOf, viewOf } from "../../../state/membraneViews.ts";
+import { isImmutable } from "../../membrane/immutable.ts";
 import { isNumeral } from "../../../state/properties.ts";
 import type { RuntimeState } from "../../../state/runtimeState.ts";
 import { SmallSet } from "../../membrane/smallSet.ts";

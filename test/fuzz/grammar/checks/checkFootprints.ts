@@ -1,5 +1,5 @@
 /** The footprint oracle: compares what activations do in V8 with what the analysis says about their handlers. */
-import { ALL_INITIAL_TIMERS } from "../../../../decorators/reservedNames.ts";
+import { ALL_INITIAL_TIMERS } from "../../../../decorators/conventions.ts";
 import { types } from "node:util";
 import { isLattice } from "../../../../decorators/lattice.ts";
 import { termsOf } from "../../../../plugin/analysis/footprints/inferFootprints.ts";

@@ -5,7 +5,7 @@ import { MessageList, type Arrival } from "../../../../runtime/wire/arrival.ts";
 import { instances, system } from "../../../../runtime/system/declareSystem.ts";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import type { Message } from "../../../../runtime/wire/message.ts";
-import type { Reset } from "../../../../runtime/wire/transport.ts";
+import type { Reset } from "../../../../runtime/wire/reset.ts";
 import { Link } from "../../../../runtime/tcp/transport/link.ts";
 import { banking } from "../../host/banking.ts";
 import { Network, send, until, type TestProcess } from "./network.ts";

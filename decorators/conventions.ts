@@ -1,4 +1,4 @@
-/** The names to which the compiler and the runtime both give a meaning. */
+/** The names and limits on which the compiler and the runtime must agree. */
 
 /**
  * Names the handler that runs all timers of a constructor, unless they are all periodic. No method can have such a
@@ -32,3 +32,6 @@ export const BUILT_IN_ERRORS: readonly ErrorConstructor[] = [
 
 /** The name of the external role that the compiler adds to services. */
 export const SERVICE_CLIENT = "Client";
+
+/** The most partitions of one component. */
+export const MAX_PARTITIONS = 256;

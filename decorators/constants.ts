@@ -46,7 +46,7 @@ export interface Content {
 /** The top-level variables of a module, by name. */
 export type ModuleScope = ReadonlyMap<string, unknown>;
 
-/** The loader's record of the modules; see plugin/loader/binding/recordConstants.ts. */
+/** The loader's record of the modules; see plugin/loader/helpers/loadedModules.ts. */
 export interface LoadedModules {
   /** The content of each class and prototype when its definition began to run. */
   readonly defined: WeakMap<object, Content>;

@@ -7,6 +7,7 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
   },
   samples: { about: "the rewritten code and the picture of each sample", command: tsx("scripts/buildSamples.ts") },
   diagnostics: { about: "the generated blocks of docs/diagnostics", command: tsx("test/diagnostics/refresh.ts") },
+  helpers: { about: "the compiled form of plugin/loader/helpers", command: tsx("scripts/writeHelpers.ts") },
   seeds: {
     about: "the seeds that expose forced plans; searches for new fixtures, and those that match --only <pattern>",
     command: tsx("test/verdicts/writeSeeds.ts"),

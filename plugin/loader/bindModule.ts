@@ -11,8 +11,8 @@ import { fileURLToPath } from "node:url";
 import type * as esbuild from "esbuild";
 import { SCHEDULERS, type BoundModuleRecord } from "../../decorators/ambient.ts";
 import { bindReferences } from "./binding/bindReferences.ts";
+import { COMPILED_HELPERS } from "./binding/compiledHelpers.ts";
 import { Edits, identityMap } from "./binding/edits.ts";
-import { HELPERS } from "./binding/helpers.ts";
 import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
@@ -42,6 +42,15 @@ export interface BindOptions {
   /** Adds no branch or function that coverage would count. Stack traces then omit the callers that wait. */
   readonly isCovered?: boolean;
 }
+
+/** Follows each bound module. `$riven` is hoisted, because a cyclic import can call a module's functions before it runs. */
+const HELPERS = [
+  "var $rivenAmbient, $rivenBodies;",
+  "function $riven() { return ($rivenAmbient ??= $rivenEnter()); }",
+  'function $rivenEnter() { const key = globalThis.Symbol.for("riven.ambient"); if (!globalThis[key]?.isLoaded) $rivenInstall();',
+  "globalThis[key].boundModules.push(...$rivenRecords()); return globalThis[key]; }",
+  `function $rivenInstall() { ${COMPILED_HELPERS} }`,
+].join(" ");
 
 /** Recognises the helpers, also after a minifier has renamed their variables. */
 const IS_BOUND = /\.for\(["'`]riven\.ambient/;

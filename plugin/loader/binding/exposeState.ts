@@ -7,65 +7,10 @@
  */
 import { createHash } from "node:crypto";
 import type { Class, Node } from "@babel/types";
-import { ENTRIES, HIDDEN, WRAPS_ENTRIES } from "../../../decorators/ambient.ts";
 import type { Edits } from "./edits.ts";
 import { runsOnce } from "./lowerAsync.ts";
 import type { WrittenName } from "./renamedVariables.ts";
 import { closest, endOf, inferredName, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
-
-/**
- * - `privateKey` names the record of a class, which may have the name of one of its bases.
- * - `addPrivates` cannot extend an instance that a base class has frozen. The class then counts as not lowered.
- * - `privateMap` replaces the WeakMap or WeakSet to which an earlier compiler has lowered a member.
- */
-export const EXPOSED_STATE = `
-const lowered = (ambient.lowered ??= new WeakMap()), outside = new WeakMap(), bases = new Map();
-const hide = (object, key, value) => Reflect.defineProperty(object, key, { value, writable: true, configurable: true });
-const hasPrivates = (object, key) => Object.hasOwn(object, key) || outside.get(object)?.[key] !== void 0;
-ambient.privateKey = (target, name) => {
-  let key = "${HIDDEN}" + name;
-  for (let base = target; (base = Object.getPrototypeOf(base)); ) if (lowered.get(base)?.replace(/'+$/, "") === "${HIDDEN}" + name) key += "'";
-  lowered.set(target, key);
-  return key;
-};
-ambient.addPrivates = (object, key) => {
-  if (hasPrivates(object, key) || hide(object, key, {})) return object[key];
-  outside.set(object, { ...outside.get(object), [key]: {} });
-  for (let base = object.constructor; base; base = Object.getPrototypeOf(base)) if (lowered.get(base) === key) lowered.delete(base);
-  Reflect.defineProperty(Object.getPrototypeOf(object), key, { get() { return outside.get(this)?.[key]; } });
-  return object[key];
-};
-ambient.brand = (object, key, member) => (member in object && hasPrivates(object, key) ? { brand: true } : {});
-ambient.privateMap = (keyOf, name) => ({
-  has: (object) => hasPrivates(Object(object), keyOf()) && name in object[keyOf()],
-  get: (object) => object[keyOf()][name],
-  set(object, value) { ambient.addPrivates(object, keyOf())[name] = value; },
-  add(object) { this.set(object); },
-});
-ambient.collection = (Native) => {
-  if (bases.has(Native)) return bases.get(Native);
-  class Base extends Native {
-    constructor(entries) {
-      super(ambient.scope === globalThis ? entries : void 0);
-      if (ambient.scope === globalThis) return;
-      hide(this, "${ENTRIES}", new Native());
-      for (const entry of entries ?? []) Native === Map ? this.set(entry[0], entry[1]) : this.add(entry);
-    }
-  }
-  for (const name of Reflect.ownKeys(Native.prototype)) {
-    const { value, get } = Object.getOwnPropertyDescriptor(Native.prototype, name);
-    if (get) Object.defineProperty(Base.prototype, name, { configurable: true, get() { return this["${ENTRIES}"]?.[name] ?? get.call(this); } });
-    else if (typeof value === "function" && name !== "constructor") hide(Base.prototype, name, function (...args) {
-      const entries = this["${ENTRIES}"];
-      if (entries === void 0) return value.apply(this, args);
-      if (name === "forEach") return entries.forEach((entry, key) => args[0].call(args[1], entry, key, this));
-      const result = entries[name](...args);
-      return result === entries ? this : result;
-    });
-  }
-  hide(Base.prototype, Symbol.for("${String(WRAPS_ENTRIES.description)}"), true);
-  return bases.set(Native, Base).get(Native);
-};`;
 
 export interface StatePass {
   readonly edit: (path: Path) => void;

@@ -7,7 +7,7 @@ import { endOf, inferredName, isFunction, keyName, parseModule, startOf, type Pa
  * The body of a function that names `target` with `value`. Naming a class puts it in V8's dictionary mode, which slows
  * `instanceof` and static calls. Enumerating an object that inherits from the class ends that mode.
  */
-export const SET_NAME =
+const SET_NAME =
   '{ const { Object } = globalThis; if (target.name !== value) { Object.defineProperty(target, "name", { value, configurable: true }); ' +
   "if (target.prototype) for (const _ in Object.create(target)); } return target; }";
 

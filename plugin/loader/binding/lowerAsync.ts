@@ -23,7 +23,7 @@ import {
  * Drives the generator outside a host. Each function has its own copy, so that stack traces show where the callers
  * wait.
  */
-export const NATIVE_DRIVER =
+const NATIVE_DRIVER =
   "async ($) => { while ($.step()) try { $.value = await $.value; } catch (e) { $.fail(e); } return $.value; }";
 
 /** The prototype of the generator's home object. It forwards to the `super` of the original function. */

@@ -18,66 +18,6 @@ import {
   startOf,
   type Path,
 } from "./syntax.ts";
-import { HIDDEN } from "../../../decorators/ambient.ts";
-
-/**
- * Implements `LoadedModules` of decorators/constants.ts. The walk stops at the instances of packages, which may reach
- * the whole heap.
- */
-export const LOADED_MODULES = `
-const { Array, Date, Error, Set } = globalThis;
-const types = globalThis.process?.getBuiltinModule?.("node:util").types;
-const defined = new WeakMap(), loaded = new WeakMap(), scopes = new WeakMap(), refusals = new WeakMap();
-const itemsOf = (object) => {
-  if (Array.isArray(object)) return Object.values(object).concat(object.length);
-  if (types.isMap(object)) return [...Map.prototype.entries.call(object)].flat();
-  if (types.isSet(object)) return [...Set.prototype.values.call(object)];
-  if (types.isDate(object)) return [Date.prototype.getTime.call(object)];
-};
-const valueAt = (object, name) => { const property = Object.getOwnPropertyDescriptor(object, name); return property?.get ?? property?.set ?? property?.value; };
-const setterBesideGetter = (object, name) => { const property = Object.getOwnPropertyDescriptor(object, name); return property?.get && property.set; };
-const contentOf = (object) => {
-  const items = itemsOf(object);
-  if (items) return { names: [], values: items, prototype: null };
-  const names = Object.getOwnPropertyNames(object).filter((name) => !name.startsWith("${HIDDEN}") && (name !== "stack" || !types.isNativeError(object)));
-  const paired = names.filter((name) => setterBesideGetter(object, name));
-  const values = [...names.map((name) => valueAt(object, name)), ...paired.map((name) => setterBesideGetter(object, name))];
-  return { names: [...names, ...paired], values, prototype: Object.getPrototypeOf(object) };
-};
-const isRecordable = (value) => {
-  if (value === globalThis || types.isProxy(value) || types.isModuleNamespaceObject(value)) return false;
-  if (typeof value === "function" || Array.isArray(value) || types.isMap(value) || types.isSet(value) || types.isDate(value)) return true;
-  const prototype = Object.getPrototypeOf(value);
-  if (prototype === null || Object.getPrototypeOf(prototype) === null || defined.has(prototype)) return true;
-  return loaded.has(valueAt(value, "constructor") ?? valueAt(prototype, "constructor"));
-};
-const isObject = (value) => Object(value) === value;
-const errors = new WeakMap();
-let latestErrors = new Map();
-const recordErrors = (scope) => {
-  const classes = [...scope].filter(([, value]) => typeof value === "function" && defined.has(value) && !errors.has(value));
-  const own = classes.map(([name, { prototype }]) => [name, prototype]).filter(([, prototype]) => prototype instanceof Error);
-  if (own.length > 0) latestErrors = new Map([...latestErrors, ...own]);
-  for (const [, value] of classes) errors.set(value, latestErrors);
-};
-const record = (variables) => {
-  const scope = new Map();
-  for (const [name, read] of variables) try { scope.set(name, read()); } catch {}
-  const exported = contentOf(Object(scope.get("exports")));
-  exported.names.forEach((name, index) => scope.has(name) || scope.set(name, exported.values[index]));
-  recordErrors(scope);
-  const reached = new Set([...scope.values(), ...exported.values].filter(isObject));
-  for (const value of reached) scopes.set(value, [...(scopes.get(value) ?? []), scope]);
-  for (const value of reached) {
-    if (loaded.has(value) || !isRecordable(value)) continue;
-    loaded.set(value, contentOf(value));
-    for (const part of loaded.get(value).values) if (isObject(part)) reached.add(part);
-  }
-};
-ambient.modules = { defined, loaded, scopes, refusals, errors, contentOf };
-ambient.end = (variables) => void (types && record(variables));
-ambient.define = (target) => { ambient.boundClasses.add(target); if (types) for (const owner of [target, target.prototype]) defined.set(owner, contentOf(owner)); };
-ambient.writable = (object) => (refusals.get(object)?.(), object);`;
 
 const DEFAULT_EXPORT = "$rivenDefault";
 

@@ -20,7 +20,7 @@ interface Reaction {
 
 export type PromiseState = "pending" | "fulfilled" | "rejected";
 
-/** One call of an `async` function that the loader has lowered; see plugin/loader/binding/helpers.ts. */
+/** One call of an `async` function that the loader has lowered; see plugin/loader/helpers/asyncCalls.ts. */
 export interface AsyncCall {
   /** The operand of the latest `await`, or the result. Before a step, it is the value of that `await`. */
   value: unknown;

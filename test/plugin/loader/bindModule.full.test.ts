@@ -149,7 +149,7 @@ it("creates the generator function of a method once", () => {
   const text = "class K { async m() { return Date; } } new K().m(); new K().m();";
   const bodies = new Set<unknown>();
   const record = (_self: unknown, _args: unknown, body: unknown): unknown => bodies.add(body);
-  const unused = { wrap: Object, name: Object, markMethods: Object, begin: Object, define: Object, end: Object };
+  const unused = { isLoaded: true, name: Object, markMethods: Object, begin: Object, define: Object, end: Object };
   const ambient = { ...unused, scope: {}, boundModules: [], __async: record };
   const install = 'globalThis[Symbol.for("riven.ambient")] = ambient;';
   runInNewContext(`${install} ${bindModule(text, "/module.js")?.code ?? ""}`, { ambient });

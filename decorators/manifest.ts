@@ -27,6 +27,8 @@ export interface Manifest {
 export interface BuildManifest extends Manifest {
   /** Covers the version, the inputs and the configuration. `schema.ts` repeats it, so that its compiled form has it too. */
   readonly digest: string;
+  /** The optional parts of the runtime that its hosts need. Absent if they may need any. */
+  readonly parts?: readonly string[] | undefined;
   /** The names of the other files in the folder. */
   readonly outputs: readonly string[];
 }

@@ -185,8 +185,9 @@ export interface BuiltSources {
   readonly module: string;
   /** The folder of the manifest. */
   readonly folder: string;
-  /** The manifest's digest. */
+  /** The manifest's digest and parts. */
   readonly digest: string;
+  readonly parts?: readonly string[] | undefined;
   /** True if the compiler has checked the files, so that the program can be deployed without them. */
   readonly mayBeAbsent?: boolean;
 }

@@ -8,6 +8,8 @@ import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import { emitManifest, identifyInputs } from "./emit/emitManifest.ts";
+import { listParts } from "./emit/listParts.ts";
+import { ProgramSources } from "./emit/source/sources.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
 import { packageImports } from "./emit/packageImports.ts";
 import { defaultEnding } from "./emit/text/specifiers.ts";
@@ -56,7 +58,7 @@ function emit(
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
   const ending = defaultEnding(open.program.getCompilerOptions(), open.plan, open.folder);
   const viaPackage = packageImports(open, folder);
-  const inputs = identifyInputs(open, protocol, folder);
+  const inputs = identifyInputs(open, protocol, folder, listParts(protocol, rewrite, schema, new ProgramSources(open)));
   try {
     let files = timed("emitComponents", () =>
       emitComponents(open, protocol, rewrite, {

@@ -15,9 +15,7 @@ import {
   type OutputContext,
 } from "./outputClasses.ts";
 import type { ProgramSources } from "./source/sources.ts";
-import { printStrings } from "./text/objects.ts";
 import { specifierOf } from "./text/specifiers.ts";
-import { listUses } from "./listParts.ts";
 
 /** The names that the file itself declares or uses, besides those of the tables. */
 const OWN_NAMES = ["rewritten", "RewrittenSystem"];
@@ -71,7 +69,6 @@ export function emitIndex(
   const first = (hasCycle(sources, roleFiles) ? roleFiles : []).map(
     (file) => `import ${JSON.stringify(specifierOf(file, folder, ending))};\n`,
   );
-  const uses = roles.length === 0 ? [] : listUses(protocol, sources);
   const body = [
     "const rewritten: RewrittenSystem = {",
     "  components: {",
@@ -79,7 +76,6 @@ export function emitIndex(
     "  },",
     `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
     ...(unfrozen.length === 0 ? [] : [`  unfrozenRoles: [${unfrozen.join(", ")}],`]),
-    ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
     ...tables.map((name) => `  ${name},`),
     ...(hasSchema ? ["  sources: schema.sources,"] : []),
     "};",

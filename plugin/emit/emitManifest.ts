@@ -24,7 +24,12 @@ export interface BuildInputs {
  *
  * @param folder The output folder, whose files cannot contain their own digests.
  */
-export function identifyInputs(open: OpenProject, { roles }: Protocol, folder: string): BuildInputs | undefined {
+export function identifyInputs(
+  open: OpenProject,
+  { roles }: Protocol,
+  folder: string,
+  parts: BuildManifest["parts"],
+): BuildInputs | undefined {
   if (!existsSync(open.folder)) return undefined;
   const pathOf = (file: string): string => relativePath(posix.join(open.root, folder), file);
   const sources = roles.flatMap(({ file }) => open.fileAt(posix.join(open.root, file)) ?? []);
@@ -38,11 +43,14 @@ export function identifyInputs(open: OpenProject, { roles }: Protocol, folder: s
     configuration: Object.fromEntries(configs.map((file) => [pathOf(file), digestOfText(readFileSync(file, "utf8"))])),
   };
   const module = relativePath(open.root, modules[0]?.fileName ?? open.folder);
-  return { manifest, sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)) } };
+  return {
+    manifest,
+    sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)), parts },
+  };
 }
 
 export function emitManifest({ manifest, sources }: BuildInputs, files: readonly EmittedFile[]): EmittedFile {
   const outputs = files.map(({ path }) => posix.basename(path)).sort();
-  const whole: BuildManifest = { digest: sources.digest, ...manifest, outputs };
+  const whole: BuildManifest = { digest: sources.digest, ...manifest, parts: sources.parts, outputs };
   return { path: `${sources.folder}/${MANIFEST_FILE}`, text: `${JSON.stringify(whole, undefined, 2)}\n` };
 }

@@ -34,7 +34,9 @@ export function emitSchema(
     imports.print(),
     "// prettier-ignore",
     "export const schema: ProtocolSchema = {",
-    ...(builtFrom === undefined ? [] : [`  sources: ${printJson(builtFrom, "  ", 0)},`]),
+    ...(builtFrom === undefined
+      ? []
+      : [`  sources: ${printJson(builtFrom, "  ", LINE_WIDTH - "  sources: ,".length)},`]),
     ...imported,
     `  ${printItems(schema, "  ").join(",\n  ")}`,
     hasObjectMember(schema) ? "} as const;" : "};",

@@ -6,12 +6,11 @@ import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
-import { listUses } from "./listParts.ts";
+import { hasJournals } from "./listParts.ts";
 import { printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printTableKey } from "./text/names.ts";
-import { printStrings } from "./text/objects.ts";
 import { ValueImports } from "./valueImports.ts";
 
 const TYPE = { specifier: "riven/runtime", name: "BuiltServices", local: "BuiltServices", typeOnly: true };
@@ -55,7 +54,6 @@ export function emitServices(
     return [local === name ? name : `${printTableKey(name)}: ${local}`];
   });
   const constantEntries = printOriginals(constants, imports, context);
-  const uses = listUses(protocol, sources);
   const schema = inputs?.unloaded.length
     ? `schema: { ...schema, ${printInputClasses([...inputs.loaded, ...inputs.unloaded], imports, sources)} }`
     : "schema";
@@ -67,7 +65,7 @@ export function emitServices(
     ...(constantEntries.length === 0
       ? []
       : ["  constants: [", ...constantEntries.map((entry) => `    ${entry},`), "  ],"]),
-    ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
+    ...(hasJournals(protocol, sources) ? ["  hasJournals: true,"] : []),
     "  routing,",
     `  ${schema},`,
     "  sources: schema.sources,",

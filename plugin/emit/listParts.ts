@@ -20,11 +20,11 @@ export function listParts(
   const servers = protocol.roles.filter(({ external }) => !external);
   if (rewrite.roles.length === 0 || schema === undefined) return undefined;
   const components = rewrite.roles.flatMap((role) => role.components);
-  const uses = listUses(protocol, sources);
+  const hasPromises = protocol.roles.some(({ isPort }) => isPort) || [...sources.modules].some(mayReachScheduler);
   const hasCuts = components.some(({ forwards }) => forwards.some(({ handOff }) => handOff !== undefined));
-  const continues = uses.includes("promises") || hasCuts || servers.some((role) => mayRunUnseenCode(role, schema));
+  const continues = hasPromises || hasCuts || servers.some((role) => mayRunUnseenCode(role, schema));
   const stores =
-    uses.includes("journals") ||
+    hasJournals(protocol, sources) ||
     servers.some(({ name, fields }) => fields.some(isStored) || hasEntries(schema.roles[name]?.durable));
   const needs: { readonly [name in PartName]: boolean } = {
     timers: continues || servers.some(hasNamedTimers),
@@ -61,14 +61,11 @@ function hasEntries(record: object = {}): boolean {
   return Object.keys(record).length > 0;
 }
 
-/** Lists the reasons to load an optional part of the runtime that the routing table does not show. */
-export function listUses({ roles }: Protocol, sources: ProgramSources): readonly string[] {
-  const { modules } = sources;
-  const hasJournal =
+export function hasJournals({ roles }: Protocol, sources: ProgramSources): boolean {
+  return (
     roles.some(({ fields }) => fields.some(({ is }) => is.kind === "journal")) ||
-    (roles.some(({ opaque }) => opaque.length > 0) && [...modules].some((file) => namesJournal(file, sources)));
-  const hasPromises = roles.some(({ isPort }) => isPort) || [...modules].some(mayReachScheduler);
-  return [...(hasPromises ? ["promises"] : []), ...(hasJournal ? ["journals"] : [])];
+    (roles.some(({ opaque }) => opaque.length > 0) && [...sources.modules].some((file) => namesJournal(file, sources)))
+  );
 }
 
 /** Tests for an import or a use of Riven's `journal`, which the fields of an opaque role need not show. */

@@ -1,8 +1,10 @@
 /** Prints the entry module of each kind of program. Its static imports decide what the program holds of Riven. */
 import { existsSync } from "node:fs";
-import { extname } from "node:path";
+import { dirname, extname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { readManifest, type BuildManifest } from "../../decorators/manifest.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
+import { VERSION } from "../../decorators/version.ts";
 import { BUNDLE_URL } from "./link.ts";
 
 /** The module of each optional part of the runtime. It exports the part's name with the suffix `Part`. */
@@ -17,27 +19,26 @@ const PART_MODULES = {
 
 export type PartName = keyof typeof PART_MODULES;
 
-interface Entry {
-  /** The parts that the compiler has named. Code that it has not analysed gets all. */
-  readonly parts?: readonly PartName[] | undefined;
-}
+type BuiltParts = Pick<BuildManifest, "riven" | "parts">;
 
-export interface WorkerEntry extends Entry {
+export interface WorkerEntry {
   /** The absolute paths of the modules that export the roles. */
   readonly roles: readonly string[];
   /** The absolute path of `rewritten/index.ts` or of its compiled form, unless the system runs as written. */
   readonly rewritten: string | undefined;
+  /** Stands for the manifest beside that module. */
+  readonly build?: BuiltParts | undefined;
 }
 
-export function printWorkerEntry({ roles, rewritten, parts }: WorkerEntry): string {
+export function printWorkerEntry({ roles, rewritten, build }: WorkerEntry): string {
   return `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};
     ${printModules(roles)}
     ${printRewritten(rewritten)}
-    ${printParts(parts)}
+    ${printParts(build ?? manifestBeside(rewritten))}
     await runWorker({ modules, rewritten, parts });`;
 }
 
-export interface ServerEntry extends Entry {
+export interface ServerEntry {
   /** The absolute path of the module whose default export is the system. */
   readonly modulePath: string;
   /** Describes the system that the command line has generated. The bundle generates it too if that module is absent. */
@@ -63,7 +64,7 @@ export function printServerEntry(entry: ServerEntry): string {
   return `import { runBundle } from ${quote(ownModule("tools/cluster/process/bundleMain"))};
     ${printSystem(entry)}
     ${printRewritten(rewrittenPath)}
-    ${printParts(entry.parts)}
+    ${printParts(manifestBeside(rewrittenPath))}
     const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
     const program = { system: { ...system, schema }, rewritten, parts, build: "${BUILD_PLACEHOLDER}" };
     ${migrating ?? ""}
@@ -85,7 +86,14 @@ function printModules(paths: readonly string[]): string {
   return `${imports.join("\n")} const modules = [${paths.map(nameOf).join(", ")}];`;
 }
 
-function printParts(names = Object.keys(PART_MODULES) as readonly PartName[]): string {
+function manifestBeside(rewritten: string | undefined): BuiltParts | undefined {
+  return rewritten === undefined ? undefined : readManifest(dirname(rewritten));
+}
+
+/** Code that this version of the compiler has not analysed gets all parts. */
+function printParts(build: BuiltParts | undefined): string {
+  const listed = build?.riven === VERSION ? build.parts : undefined;
+  const names = (listed ?? Object.keys(PART_MODULES)) as readonly PartName[];
   const imports = names.map((name) => `import { ${name}Part } from ${quote(ownModule(PART_MODULES[name]))};`);
   return `${imports.join("\n")} const parts = { ${names.map((name) => `${name}: ${name}Part`).join(", ")} };`;
 }

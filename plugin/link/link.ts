@@ -79,10 +79,11 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
   const root = standaloneRoot ?? process.cwd();
   const inputs = new Set<string>();
   const imports: Import[] = [];
+  const holdsRiven = options.withRiven === true || standaloneRoot !== undefined;
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
     const { outputFiles, metafile } = await build({
-      stdin: { contents: entry, resolveDir: dirname(fileURLToPath(import.meta.url)), sourcefile: "program" },
+      stdin: { contents: entry, resolveDir: fileURLToPath(new URL("../..", import.meta.url)), sourcefile: "program" },
       outfile,
       bundle: true,
       format: "esm",
@@ -101,7 +102,13 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
         __filename: `${IMPORT_META}.filename`,
       },
       banner: { js: REQUIRE },
-      plugins: [observed(imports), overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      plugins: [
+        observed(imports),
+        ...(holdsRiven ? [withoutSideEffects] : []),
+        overlaid(overlay),
+        installedPackages(inputs, options),
+        sources(options, inputs),
+      ],
       absWorkingDir: root,
       ...(tsconfig !== undefined && { tsconfig }),
     });
@@ -167,6 +174,18 @@ function observed(imports: Import[]): Plugin {
     },
   };
 }
+
+/** Drops a module of Riven whose exports are unused. Only the decorators prepare the process when they load. */
+const withoutSideEffects: Plugin = {
+  name: "without-side-effects",
+  setup(builder) {
+    builder.onResolve({ filter: /^\.\.?\/.*\.[jt]s$/ }, ({ path, importer, resolveDir }) => {
+      const file = resolve(resolveDir, path);
+      const isInert = isRivenFile(importer) && basename(dirname(file)) !== "decorators";
+      return isInert ? { path: file, sideEffects: false } : undefined;
+    });
+  },
+};
 
 function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   return {

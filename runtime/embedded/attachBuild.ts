@@ -6,7 +6,9 @@ import type { RewrittenSystem } from "../system/system.ts";
  * The default export of `rewritten/service.ts`: what the application's thread needs in order to call the services of a
  * folder. It imports no component, and so needs no loader. Its constants are the exported ones.
  */
-export type BuiltServices = Omit<RewrittenSystem, "components" | "unfrozenRoles">;
+export interface BuiltServices extends Omit<RewrittenSystem, "components" | "unfrozenRoles"> {
+  readonly hasJournals?: boolean;
+}
 
 export interface AttachedBuild {
   readonly services?: BuiltServices;

@@ -141,8 +141,6 @@ export interface RewrittenSystem {
   readonly constants?: readonly ModuleConstant[] | undefined;
   /** The exported error classes, by name, for a program that runs without the loader, which would find them. */
   readonly errors?: { readonly [name: string]: { readonly prototype: object } };
-  /** The features that {@link roles} may use. With the routing table, they decide which parts of the runtime load. */
-  readonly uses?: readonly ("promises" | "journals")[];
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */
   readonly schema?: ProtocolSchema;

@@ -71,7 +71,7 @@ export async function startService<R extends object>(
   const program = await prepareProgram([role], "service", log);
   try {
     const built = await loadBuiltServices(role);
-    if (data === undefined && built.uses?.includes("journals") === true) throw needsDirectory(name);
+    if (data === undefined && built.hasJournals === true) throw needsDirectory(name);
     const isPartitioned = built.routing.roles[name]?.components["main"]?.partitioned === true;
     const partitions = (isPartitioned ? await storedPartitions(name, data) : undefined) ?? threads;
     if (options.checkSources !== false) requireCurrent(built.sources, role, WITHOUT_SOURCES);

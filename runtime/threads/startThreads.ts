@@ -37,7 +37,7 @@ export async function startThreads(options: StartOptions): Promise<EmbeddedSyste
   const { system, rewritten = system.rewritten, log = standardLog() } = options;
   const threads = countThreads(options.threads);
   const roles = system.roles.map(({ role }) => role);
-  const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log);
+  const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log, rewritten?.sources);
   try {
     return await embedOnThreads({ ...options, log }, { program: program.module, threads, mayExitWhenIdle: false });
   } finally {

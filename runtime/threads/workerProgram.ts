@@ -13,7 +13,8 @@ import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
 import { digestOfText, isCurrent, readManifest, withAncestors } from "../../decorators/manifest.ts";
-import { describeRole, moduleOfRole } from "../../decorators/markers.ts";
+import { moduleOfRole } from "../../decorators/markers.ts";
+import type { BuiltSources } from "../../decorators/schema.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
 import { findCurrentSources, pathOfModule } from "../system/requireCurrent.ts";
@@ -31,7 +32,9 @@ export interface ProgramJob {
   readonly content: "roles" | "rewrite" | "service";
   /** See {@link exportConditions}. */
   readonly conditions: readonly string[];
-  /** For a compiled service: the folder of its sources, if they are present and unchanged. */
+  /** Stands for the manifest, which compiled modules lack. */
+  readonly build: BuiltSources | undefined;
+  /** For compiled modules: the folder of their sources, if they are present and unchanged. */
   readonly sources: string | undefined;
   /** The path of the program. Its folder also receives its manifest. */
   readonly outfile: string;
@@ -48,11 +51,15 @@ export interface WorkerProgram {
 /** With `Promise.all([service(A), service(B)])`, two jobs would otherwise build one folder at the same time. */
 let previousJob: Promise<void> = Promise.resolve();
 
-/** @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin. */
+/**
+ * @param given Identifies the rewrite that the caller has loaded.
+ * @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin.
+ */
 export async function prepareProgram(
   roles: readonly RoleClass[],
   content: ProgramJob["content"],
   log: Log,
+  given?: BuiltSources,
 ): Promise<WorkerProgram> {
   const [first] = roles as readonly [RoleClass];
   const embedded = attachedBuilds.get(first)?.program;
@@ -63,11 +70,13 @@ export async function prepareProgram(
     return { module: join(cached, PROGRAM_FILE), release: () => undefined };
   // A build takes seconds, so first make sure that its result can be used.
   if (content === "service") await requireLoadable(first);
-  const sources = content === "roles" ? undefined : await sourcesOfPredictors(first);
+  const isCompiledService = content === "service" && !isTypeScript(pathOfRole(first));
+  const build = isCompiledService ? (await loadBuiltServices(first)).sources : given;
+  const sources = isTypeScript(pathOfRole(first)) ? undefined : findCurrentSources(build, first);
   const directory = cached === undefined ? directoryForJob(first) : { path: cached, release() {} };
   const outfile = join(directory.path, PROGRAM_FILE);
   try {
-    const request = { modules, content, conditions: exportConditions(), sources, outfile };
+    const request = { modules, content, conditions: exportConditions(), build, sources, outfile };
     const job = previousJob.then(() => runJob(request, first, log));
     previousJob = job.catch(() => undefined);
     await job;
@@ -76,11 +85,6 @@ export async function prepareProgram(
     throw error;
   }
   return { module: outfile, release: () => directory.release() };
-}
-
-async function sourcesOfPredictors(role: RoleClass): Promise<string | undefined> {
-  if (isTypeScript(pathOfRole(role)) || describeRole(role)?.isService !== true) return undefined;
-  return findCurrentSources((await loadBuiltServices(role)).sources, role);
 }
 
 /** Returns undefined without a `node_modules` that may be written to. */

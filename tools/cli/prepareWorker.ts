@@ -17,12 +17,12 @@ try {
 }
 
 async function prepare(job: ProgramJob): Promise<void> {
-  const { modules, content, sources, outfile } = job;
+  const { modules, content, build, sources, outfile } = job;
   const [first = ""] = modules;
   const link = (mustBeAnalysed: boolean): Promise<boolean> => {
     const rewritten = findIndex(first, content);
     if (content !== "roles" && rewritten === undefined) throw new Error(describeMissingBuild(first));
-    return cacheWorker({ roles: modules, rewritten, sources }, job, mustBeAnalysed);
+    return cacheWorker({ roles: modules, rewritten, build, sources }, job, mustBeAnalysed);
   };
   if (content === "service" && isTypeScript(first)) {
     const index = findIndex(first, content);

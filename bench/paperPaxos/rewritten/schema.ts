@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/paperPaxos/riven.plan.ts",
     "folder": "bench/paperPaxos/rewritten",
-    "digest": "0fcf3d961f53c2ad"
+    "digest": "0fcf3d961f53c2ad",
+    "parts": ["coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -206,4 +207,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 4c3f7a1e
+// riven checksum 8dd8129c

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/crdt-cart/riven.plan.ts",
     "folder": "samples/crdt-cart/rewritten",
-    "digest": "6d68bee65222cc48"
+    "digest": "6d68bee65222cc48",
+    "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
     "Shopper": {
@@ -263,4 +264,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
-// riven checksum 11dcf826
+// riven checksum be55832e

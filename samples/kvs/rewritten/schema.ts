@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/kvs/riven.plan.ts",
     "folder": "samples/kvs/rewritten",
-    "digest": "3df75ba4ce7a7f58"
+    "digest": "3df75ba4ce7a7f58",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -174,4 +175,4 @@ export const schema: ProtocolSchema = {
     "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };
-// riven checksum e16a8694
+// riven checksum 21840735

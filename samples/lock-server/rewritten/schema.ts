@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/lock-server/riven.plan.ts",
     "folder": "samples/lock-server/rewritten",
-    "digest": "d173d930e7a948ad"
+    "digest": "d173d930e7a948ad",
+    "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
     "Client": {
@@ -275,4 +276,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
-// riven checksum 07a87d77
+// riven checksum 63b60211

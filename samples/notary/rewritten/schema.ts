@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/notary/riven.plan.ts",
     "folder": "samples/notary/rewritten",
-    "digest": "0cd1a049c7663c0f"
+    "digest": "0cd1a049c7663c0f",
+    "parts": ["timers", "async", "validation"]
   },
   "roles": {
     "Client": {
@@ -73,4 +74,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum 38e3e543
+// riven checksum bef6520a

@@ -19,7 +19,6 @@ const rewritten: RewrittenSystem = {
     Proposer: { main: ProposerMain, proxy: ProposerProxy },
   },
   roles: [Acceptor, Learner, Proposer],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
@@ -27,4 +26,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 4a8f7d82
+// riven checksum 94663d10

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/paxos-textbook/riven.plan.ts",
     "folder": "samples/paxos-textbook/rewritten",
-    "digest": "cd6090571a0d88b5"
+    "digest": "cd6090571a0d88b5",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -129,4 +130,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };
-// riven checksum 7fac6dfd
+// riven checksum b7fb42a1

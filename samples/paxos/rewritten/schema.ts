@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/paxos/riven.plan.ts",
     "folder": "samples/paxos/rewritten",
-    "digest": "0ac2c5113c10bf94"
+    "digest": "0ac2c5113c10bf94",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -758,4 +759,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum de3b45d3
+// riven checksum fc94676c

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/pbft/riven.plan.ts",
     "folder": "samples/pbft/rewritten",
-    "digest": "656a6167aef42751"
+    "digest": "656a6167aef42751",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -515,4 +516,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 56f8fb14
+// riven checksum 3269127d

@@ -17,7 +17,6 @@ const rewritten: RewrittenSystem = {
     Server: { consensus: ServerConsensus, executor: ServerExecutor },
   },
   roles: [Server],
-  uses: ["promises"],
   routing,
   schema,
   constants,
@@ -26,4 +25,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 59cc43a3
+// riven checksum 3f956d87

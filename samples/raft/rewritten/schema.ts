@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/raft/riven.plan.ts",
     "folder": "samples/raft/rewritten",
-    "digest": "a15e4178ff54de73"
+    "digest": "a15e4178ff54de73",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -212,4 +213,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 52425d7b
+// riven checksum 1aba73ac

@@ -16,7 +16,6 @@ const rewritten: RewrittenSystem = {
     RateLimiter: { main: RateLimiterMain },
   },
   roles: [RateLimiter],
-  uses: ["promises"],
   routing,
   schema,
   constants,
@@ -25,4 +24,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 394bb6ff
+// riven checksum 6e65756c

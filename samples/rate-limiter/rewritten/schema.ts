@@ -14,7 +14,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "riven.plan.ts",
     "folder": "rewritten",
-    "digest": "ba0aaa8ab6f5679f"
+    "digest": "ba0aaa8ab6f5679f",
+    "parts": ["timers", "async", "validation"]
   },
   importedClasses: () => [ConsumeDto],
   "roles": {
@@ -91,4 +92,4 @@ export const schema: ProtocolSchema = {
   "plainClasses": ["ConsumeDto"],
   "inputClasses": ["ConsumeDto"]
 };
-// riven checksum 91d6abd1
+// riven checksum 9d9c22ba

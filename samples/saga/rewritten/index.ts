@@ -19,7 +19,6 @@ const rewritten: RewrittenSystem = {
     Agency: { main: AgencyMain },
   },
   roles: [Hotels, Flights, Agency],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
@@ -27,4 +26,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 90909f79
+// riven checksum 0f0749ca

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/saga/riven.plan.ts",
     "folder": "samples/saga/rewritten",
-    "digest": "4eec5dfb5cbe72a6"
+    "digest": "4eec5dfb5cbe72a6",
+    "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
     "Customer": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -180,4 +181,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum 179de8fe
+// riven checksum 991e8914

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/search/search.ts",
     "folder": "samples/search/rewritten",
-    "digest": "8a8fd09fd766ad01"
+    "digest": "8a8fd09fd766ad01",
+    "parts": ["timers", "async", "coordination"]
   },
   "roles": {
     "Search": {
@@ -84,4 +85,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum 841a6666
+// riven checksum dbf6a73e

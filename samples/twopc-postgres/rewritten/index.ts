@@ -17,7 +17,6 @@ const rewritten: RewrittenSystem = {
     Bank: { main: BankMain },
   },
   roles: [Coordinator, Bank],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
@@ -25,4 +24,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 5b6371c5
+// riven checksum 0af28e20

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc-postgres/riven.plan.ts",
     "folder": "samples/twopc-postgres/rewritten",
-    "digest": "286f79aec446ed12"
+    "digest": "286f79aec446ed12",
+    "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
     "Customer": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -179,4 +180,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum 5df3c32a
+// riven checksum e026ffe3

@@ -26,7 +26,6 @@ const rewritten: RewrittenSystem = {
     Participant: { voter: ParticipantVoter, acker: ParticipantAcker },
   },
   roles: [Coordinator, Participant],
-  uses: ["journals"],
   routing,
   schema,
   sources: schema.sources,
@@ -34,4 +33,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum bf6b3a6c
+// riven checksum a33106df

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc/riven.plan.ts",
     "folder": "samples/twopc/rewritten",
-    "digest": "bd86ea0f21c8f316"
+    "digest": "bd86ea0f21c8f316",
+    "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
     "Client": {
@@ -153,4 +154,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 9ec73257
+// riven checksum 071e1a8b

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/viewstamped/riven.plan.ts",
     "folder": "samples/viewstamped/rewritten",
-    "digest": "dd15bedc212f8696"
+    "digest": "dd15bedc212f8696",
+    "parts": ["validation"]
   },
   "roles": {
     "Client": {
@@ -266,4 +267,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 8453dd2b
+// riven checksum dd92b9f3

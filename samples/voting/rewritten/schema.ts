@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/voting/riven.plan.ts",
     "folder": "samples/voting/rewritten",
-    "digest": "0f0b3f45903f01eb"
+    "digest": "0f0b3f45903f01eb",
+    "parts": ["validation"]
   },
   "roles": {
     "Client": {
@@ -76,4 +77,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum 32b45982
+// riven checksum bae37ad9

@@ -20,7 +20,6 @@ const rewritten: RewrittenSystem = {
     ExpiringLimiter: { main: ExpiringLimiterMain },
   },
   roles: [Limiter, LayeredLimiter, ExpiringLimiter],
-  uses: ["promises"],
   routing,
   schema,
   constants,
@@ -29,4 +28,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 518c3bb0
+// riven checksum bb65c5ed

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/call/limiter/riven.plan.ts",
     "folder": "bench/call/limiter/rewritten",
-    "digest": "b377fc0e33268133"
+    "digest": "b377fc0e33268133",
+    "parts": ["timers", "async", "validation"]
   },
   "roles": {
     "Caller": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -96,4 +97,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "LayeredLimiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum af4cb49c
+// riven checksum e20d9b61

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/co-hashing/riven.plan.ts",
     "folder": "bench/rset/co-hashing/rewritten",
-    "digest": "41147ab2f0c8fe02"
+    "digest": "41147ab2f0c8fe02",
+    "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
     "Client": {
@@ -119,4 +120,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum e4ea9605
+// riven checksum 81d0187e

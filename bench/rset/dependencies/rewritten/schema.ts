@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/dependencies/riven.plan.ts",
     "folder": "bench/rset/dependencies/rewritten",
-    "digest": "01663e66d8b64d8a"
+    "digest": "01663e66d8b64d8a",
+    "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
     "Client": {
@@ -137,4 +138,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum a0e41d6b
+// riven checksum c8b31846

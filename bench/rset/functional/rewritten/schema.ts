@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/functional/riven.plan.ts",
     "folder": "bench/rset/functional/rewritten",
-    "digest": "7087b79ee32f8d6f"
+    "digest": "7087b79ee32f8d6f",
+    "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
     "Client": {
@@ -67,4 +68,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
-// riven checksum 3ccf0a4f
+// riven checksum 104b9004

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/monotonic/riven.plan.ts",
     "folder": "bench/rset/monotonic/rewritten",
-    "digest": "a3c5b957acd7391d"
+    "digest": "a3c5b957acd7391d",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -136,4 +137,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum 09bf7f6b
+// riven checksum 9e70d936

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/mutually-independent/riven.plan.ts",
     "folder": "bench/rset/mutually-independent/rewritten",
-    "digest": "668e694478f6357c"
+    "digest": "668e694478f6357c",
+    "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
     "Client": {
@@ -119,4 +120,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum a8481e66
+// riven checksum 7e06b386

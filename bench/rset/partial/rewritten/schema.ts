@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/partial/riven.plan.ts",
     "folder": "bench/rset/partial/rewritten",
-    "digest": "8c92472ee6079f5b"
+    "digest": "8c92472ee6079f5b",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -140,4 +141,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum c2fbbc5a
+// riven checksum 63d3c47f

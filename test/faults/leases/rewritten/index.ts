@@ -19,7 +19,6 @@ const rewritten: RewrittenSystem = {
     Stopwatch: { main: StopwatchMain },
   },
   roles: [Leases, Seats, Stopwatch],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
@@ -27,4 +26,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 04403630
+// riven checksum 1c8012ec

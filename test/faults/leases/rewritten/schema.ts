@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/leases/riven.plan.ts",
     "folder": "test/faults/leases/rewritten",
-    "digest": "f59cd4dbd59fa4e4"
+    "digest": "f59cd4dbd59fa4e4",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -80,4 +81,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum 267773fc
+// riven checksum e8134f7a

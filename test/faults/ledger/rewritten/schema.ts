@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/ledger/riven.plan.ts",
     "folder": "test/faults/ledger/rewritten",
-    "digest": "f77257c996907d4e"
+    "digest": "f77257c996907d4e",
+    "parts": ["membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {"external": true, "parameters": [], "durable": {}, "handlers": {}},
@@ -70,4 +71,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
   "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };
-// riven checksum d4d5ae8c
+// riven checksum a60c2971

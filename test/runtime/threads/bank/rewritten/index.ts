@@ -18,7 +18,6 @@ const rewritten: RewrittenSystem = {
     Tickets: { main: TicketsMain },
   },
   roles: [Bank, Tickets],
-  uses: ["promises"],
   routing,
   schema,
   constants,
@@ -27,4 +26,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum f69b9257
+// riven checksum a5a4eba9

@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/bank/services.ts",
     "folder": "test/runtime/threads/bank/rewritten",
-    "digest": "6c52938005aecb4b"
+    "digest": "6c52938005aecb4b",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Bank": {
@@ -177,4 +178,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 2bbbcfe4
+// riven checksum 332a41a4

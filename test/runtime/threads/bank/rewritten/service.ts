@@ -17,11 +17,10 @@ const services: BuiltServices = {
     { name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", value: FIRST_TICKET },
     { name: "Overdrawn", file: "test/runtime/threads/bank/services.ts", value: Overdrawn, isAsWritten: true },
   ],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
 };
 
 export default services;
-// riven checksum 57aa199c
+// riven checksum 85a0c18a

@@ -17,7 +17,6 @@ const rewritten: RewrittenSystem = {
     Deeds: { main: Deeds },
   },
   roles: [Chain, Books, Deeds],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
@@ -25,4 +24,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum 6fddde62
+// riven checksum 51e977d0

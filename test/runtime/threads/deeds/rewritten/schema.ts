@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/deeds/services.ts",
     "folder": "test/runtime/threads/deeds/rewritten",
-    "digest": "c7f59e5c05094fb3"
+    "digest": "c7f59e5c05094fb3",
+    "parts": ["timers", "async", "membrane", "durable"]
   },
   "roles": {
     "Chain": {
@@ -131,4 +132,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum 54b8e193
+// riven checksum fd8de3bc

@@ -11,11 +11,10 @@ import { schema } from "./schema.ts";
 
 const services: BuiltServices = {
   roles: [Chain, Books, Deeds],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
 };
 
 export default services;
-// riven checksum c5b5723d
+// riven checksum dae998d8

@@ -16,7 +16,6 @@ const rewritten: RewrittenSystem = {
     Archive: { main: Archive },
   },
   roles: [Shop, Archive],
-  uses: ["promises"],
   routing,
   schema,
   sources: schema.sources,
@@ -24,4 +23,4 @@ const rewritten: RewrittenSystem = {
 
 export { schema };
 export default rewritten;
-// riven checksum e59fd513
+// riven checksum 504c9b0b

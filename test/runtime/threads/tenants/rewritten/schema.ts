@@ -12,7 +12,8 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/tenants/riven.plan.ts",
     "folder": "test/runtime/threads/tenants/rewritten",
-    "digest": "381ed84d934fdf52"
+    "digest": "381ed84d934fdf52",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
     "Client": {
@@ -116,4 +117,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 7caa215d
+// riven checksum 18106f30

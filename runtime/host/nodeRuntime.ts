@@ -6,11 +6,11 @@
  * from a client, and skips the heartbeat while the acceptor is frozen at a barrier.
  */
 import type { AwaitedEvent, PortCalls } from "./interfaces/asyncPart.ts";
-import type { Fences } from "./interfaces/coordinationPart.ts";
+import type { Fences, ProcessCoordination } from "./interfaces/coordinationPart.ts";
 import type { OpenLog } from "./interfaces/durablePart.ts";
 import { requirePart, type Parts } from "./interfaces/parts.ts";
 import { machineInputs, type Clocks, type InputSource } from "./scope/inputs.ts";
-import { FENCE, WATERMARK_PASSED, isChannelControl } from "../wire/reservedHandlers.ts";
+import { FENCE, WATERMARK_PASSED } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress, UNLISTED } from "../wire/address.ts";
@@ -44,8 +44,6 @@ export interface NodeRuntimeOptions {
   readonly log: Log;
   /** Receives a handler's return value. A driver returns the id of the operation that the message completes. */
   readonly onResult?: (host: ComponentHost, result: unknown) => void;
-  /** Called when a message will never leave this process. */
-  readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
   /** The clock that the process shares with its siblings. @defaultValue that of the machine */
   readonly nodeClock?: Clocks | undefined;
   /** The directory for durable state. Required if an instance has any. */
@@ -75,6 +73,7 @@ export interface NodeRuntimeOptions {
 export class NodeRuntime implements Backlog {
   readonly transport: Transport;
   readonly hosts: readonly ComponentHost[];
+  readonly #coordination: ProcessCoordination<ComponentHost, Burst> | undefined;
   readonly fences: Fences | undefined;
   readonly #byNumber: (ComponentHost | undefined)[] = [];
   readonly #inbox: Inbox;
@@ -92,18 +91,11 @@ export class NodeRuntime implements Backlog {
   readonly #serverNodes: number;
   /** The runtime validates the messages of all other external nodes on arrival. */
   readonly #localClients: ReadonlySet<LogicalAddress> | undefined;
-  /** The messages for coordinators that wait for a connection to every partition. */
-  readonly #deferred = new Map<ComponentHost, Message[]>();
   readonly open = new OpenRequests();
   /** The number of requests that were skipped, because no caller waited for them any more. */
   expired = 0;
   /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
   readonly handled = new Map<string, { activations: number; failures: number }>();
-  /** Takes the requests and replies for a client that handles them itself. */
-  onAsk: ((message: Message) => void) | undefined;
-  /** The time at which each frozen partition stopped, and the milliseconds of all earlier stops. */
-  readonly #frozenSince = new Map<ComponentHost, number>();
-  #frozenBefore = 0;
   #isSuspended = false;
   readonly #maySuspend: boolean;
   /** The handler of the latest message, which most messages repeat, and its entry in {@link handled}. */
@@ -138,10 +130,10 @@ export class NodeRuntime implements Backlog {
     // A recording contains the replies of ports.
     this.#ports = options.replayed === undefined && options.sendsPortCalls !== true ? this.#openPorts() : undefined;
     this.transport = options.transport((arrival) => this.#inbox.push(arrival));
-    // The peers of a replay only repeat their recorded messages, and would return no fence.
-    this.fences = options.replayed === undefined ? this.#createFences() : undefined;
     this.hosts = options.instances.map((instance) => this.#createHost(instance));
     for (const host of this.hosts) this.#byNumber[host.instance.number] = host;
+    this.#coordination = this.#coordinate();
+    this.fences = this.#coordination?.fences;
     const { deployment, threads, log } = options;
     this.#inbox.lookahead = openLookahead(deployment, this.hosts, { threads, log, wake: () => this.wake() });
   }
@@ -177,9 +169,7 @@ export class NodeRuntime implements Backlog {
         this.#timers.push(setLongInterval(tick, milliseconds));
       }
     }
-    // The client of a service with `borrows` has channels too, and must let an idle script end.
-    if (this.hosts.some(({ channels }) => channels !== undefined))
-      this.#timers.push(setInterval(() => this.#tickChannels(), 1000).unref());
+    this.#coordination?.start();
     this.#inbox.open();
   }
 
@@ -196,7 +186,7 @@ export class NodeRuntime implements Backlog {
 
   /** Fires a periodic timer, unless its instance cannot run now. */
   tick(host: ComponentHost, handler: string): void {
-    if (host.channels?.isFull === true || host.coordination?.isStopped === true || this.#lacksVoter(host)) return;
+    if (this.#coordination?.isBlocked(host) === true) return;
     this.#countsOf(handler).activations++;
     host.fire(handler);
   }
@@ -206,20 +196,9 @@ export class NodeRuntime implements Backlog {
     this.#clocks.get(host)?.expireNow(handler, key);
   }
 
-  /**
-   * Completes the decided barrier rounds on all partitions and starts no new ones. Call it before any process of the
-   * run stops. Rounds still incomplete after {@link SETTLE_MILLISECONDS} are completed at the next start.
-   */
+  /** See {@link ProcessCoordination.settle}. */
   async settle(): Promise<void> {
-    const end = performance.now() + SETTLE_MILLISECONDS;
-    while ((this.fences?.held ?? 0) > 0 && performance.now() < end) await elapse(1);
-    const settled = this.hosts.flatMap(({ coordination }) =>
-      coordination === undefined ? [] : new Promise<void>((resolve) => coordination.settle(resolve)),
-    );
-    const timeout = new AbortController();
-    const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
-    await Promise.race([Promise.all(settled), deadline]);
-    timeout.abort();
+    await this.#coordination?.settle();
   }
 
   /** Stops the timers, the transport, the ports and the storage, and discards queued messages. */
@@ -228,7 +207,7 @@ export class NodeRuntime implements Backlog {
     this.#endHostTurns();
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
-    this.fences?.stop();
+    this.#coordination?.stop();
     this.#inbox.close();
     await Promise.all([this.transport.close(), this.#ports?.close(), ...this.logs.map((log) => log.close())]);
   }
@@ -270,9 +249,7 @@ export class NodeRuntime implements Backlog {
       for (const { handler, key, destination, explain } of Array.from(host.awaited)) {
         if (destination === undefined || reset.unsent.has(key) || !lost.has(printInstance(destination))) continue;
         explain?.(describeReset(reset));
-        // After resharding, a relay discards its hosts before any timer could fire.
-        if (this.#externalRoles.has(host.instance.role)) clock.expireNow(handler, key);
-        else clock.set(handler, key, 0);
+        clock.set(handler, key, 0);
       }
     }
   }
@@ -293,7 +270,7 @@ export class NodeRuntime implements Backlog {
 
   /** The time that the partitions have spent waiting for their coordinators. */
   get frozenMilliseconds(): number {
-    return [...this.#frozenSince.values()].reduce((sum, since) => sum + performance.now() - since, this.#frozenBefore);
+    return this.#coordination?.frozenMilliseconds ?? 0;
   }
 
   /** The number of queued messages. */
@@ -373,19 +350,22 @@ export class NodeRuntime implements Backlog {
     return host;
   }
 
-  #createFences(): Fences | undefined {
-    const { parts, deployment, log } = this.#options;
-    const onDrop = (sender: DeployedInstance, message: Message, reason: string): void => {
-      (this.#byNumber[sender.number] as ComponentHost).counters.shed++;
-      this.#logProblem(`${printInstance(sender)}: dropped message ${message.handler}, because ${reason}.`);
-      this.#options.onRefused?.(message, reason);
-    };
-    return parts.coordination?.createFences({
+  #coordinate(): ProcessCoordination<ComponentHost, Burst> | undefined {
+    const { parts, deployment, log, replayed } = this.#options;
+    return parts.coordination?.coordinateProcess<ComponentHost, Burst>({
       deployment,
+      hosts: this.hosts,
       transport: this.transport,
-      wake: () => this.wake(),
+      // The peers of a replay only repeat their recorded messages, and would return no fence.
+      hasFences: replayed === undefined,
       log,
-      onDrop,
+      logProblem: (line) => this.#logProblem(line),
+      wake: () => this.wake(),
+      isSuspended: () => this.#isSuspended,
+      receive: (messages) => this.#inbox.push(new MessageList(messages)),
+      beginTurn: (host) => this.#beginTurnOf(host),
+      deliver: (host, message, burst) => this.#deliverTo(host, message, burst),
+      resume: (host) => this.#resume(host),
     });
   }
 
@@ -417,13 +397,14 @@ export class NodeRuntime implements Backlog {
 
   #endTurn(): void {
     this.transport.resume?.((message) => void this.#handle(message), this);
-    this.#retryDeferred();
+    this.#coordination?.retryDeferred();
     this.#endHostTurns();
     this.fences?.flush();
     this.transport.flush(this);
   }
 
   #beginTurnOf(host: ComponentHost): void {
+    if (host.turns.isOpen) return;
     host.turns.begin();
     this.#inTurn.push(host);
   }
@@ -439,70 +420,25 @@ export class NodeRuntime implements Backlog {
   #handle(message: Message, arrival?: Arrival, limit = 0): boolean {
     const host = this.#byNumber[message.destination.number];
     if (host === undefined) throw new Error(`${printInstance(message.destination)} is not hosted by this process.`);
-    const { turns } = host;
-    if (!turns.isOpen) this.#beginTurnOf(host);
+    this.#beginTurnOf(host);
     this.#dispatch(host, message, arrival, limit);
-    if (!turns.isFull) return false;
+    if (!host.turns.isFull) return false;
     this.#endHostTurns();
     return true;
   }
 
   #dispatch(host: ComponentHost, message: Message, arrival: Arrival | undefined, limit: number): void {
     if (this.fences?.receive(message) === true) return;
-    if (this.onAsk !== undefined && message.ask !== undefined) {
-      const whole = host.channels === undefined ? message : host.channels.accept(message);
-      return whole && this.onAsk(whole);
-    }
     const isUntrusted = this.#isUntrusted(message);
     if (isUntrusted && this.#rejects(host, message)) return;
     const burst = arrival && host.openBurst(message, arrival, limit, isUntrusted);
     if (host.channels === undefined) this.#deliverTo(host, message, burst);
-    else if (!this.#defers(host, message)) this.#accept(host, message, burst);
+    else this.#coordination?.accept(host, message, burst);
   }
 
   #isUntrusted({ from, stream }: Message): boolean {
     const isFromServer = from.number !== UNLISTED && from.number < this.#serverNodes;
     return !isFromServer && stream === undefined && this.#localClients?.has(from) !== true;
-  }
-
-  #accept(host: ComponentHost, arrived: Message, burst?: Burst): void {
-    const message = host.channels?.accept(arrived);
-    if (message !== undefined) this.#deliver(host, message, burst);
-  }
-
-  /** Rejects the requests whose replies stay incomplete, and lets the channels notice stalls. */
-  #tickChannels(): void {
-    if (this.#isSuspended) return;
-    for (const { channels, turns } of this.hosts) {
-      if (channels === undefined) continue;
-      // The turn sends the acknowledgements that an instance has withheld while it was full.
-      const rejections = turns.within(() => channels.tick());
-      if (rejections.length > 0) this.#inbox.push(new MessageList(rejections));
-    }
-  }
-
-  /** A round that begins while a partition is down would freeze all the others until that partition returns. */
-  #lacksVoter(host: ComponentHost): boolean {
-    return host.coordination?.voters?.some((voter) => this.transport.isDisconnected?.(voter) === true) === true;
-  }
-
-  #defers(host: ComponentHost, message: Message): boolean {
-    if (host.coordination?.voters === undefined || (!this.#lacksVoter(host) && !this.#deferred.has(host))) return false;
-    if (message.stream !== undefined || isChannelControl(message.handler)) return false;
-    if (message.handler === FENCE) return this.#deferred.has(host); // its sender repeats it
-    const waiting = this.#deferred.get(host) ?? [];
-    waiting.push(detach(message));
-    this.#deferred.set(host, waiting);
-    return true;
-  }
-
-  #retryDeferred(): void {
-    for (const [host, waiting] of this.#deferred) {
-      if (this.#lacksVoter(host) && waiting.length <= MAX_DEFERRED) continue;
-      this.#deferred.delete(host);
-      if (!host.turns.isOpen) this.#beginTurnOf(host);
-      for (const message of waiting) this.#accept(host, message);
-    }
   }
 
   /** Validates a message before any channel, coordinator or activation sees it. Reports a rejection to the sender. */
@@ -541,30 +477,6 @@ export class NodeRuntime implements Backlog {
     this.#latestCounts = handler === WATERMARK_PASSED ? { activations: 0 } : this.#countsOf(handler);
   }
 
-  /** Delivers `message`, then the messages it unblocks, depth first, before the next one of the inbox. */
-  #deliver(host: ComponentHost, message: Message, burst: Burst | undefined): void {
-    let waiting: Message[] | undefined;
-    for (let next: Message | undefined = message; next !== undefined; next = waiting?.pop()) {
-      this.#noteFreeze(host);
-      this.#deliverTo(host, next, next === message ? burst : undefined);
-      this.#noteFreeze(host);
-      if (host.coordination?.isStopped === false) this.#resume(host);
-      const woken = host.channels?.takeWoken();
-      if (woken === undefined || woken.length === 0) continue;
-      waiting ??= [];
-      for (const unblocked of woken.toReversed()) waiting.push(unblocked);
-    }
-  }
-
-  #noteFreeze(host: ComponentHost): void {
-    const isStopped = host.coordination?.isStopped === true;
-    const since = this.#frozenSince.size === 0 ? undefined : this.#frozenSince.get(host);
-    if (isStopped && since === undefined) this.#frozenSince.set(host, performance.now());
-    if (isStopped || since === undefined) return;
-    this.#frozenBefore += performance.now() - since;
-    this.#frozenSince.delete(host);
-  }
-
   /** Runs the start handlers and timers that a barrier deferred. */
   #resume(host: ComponentHost): void {
     if (this.#unstarted.delete(host)) host.start(this.#recovers);
@@ -581,10 +493,6 @@ export class NodeRuntime implements Backlog {
   }
 }
 
-/** More messages than this begin their rounds, so that back-pressure reaches their senders. */
-const MAX_DEFERRED = 4096;
-/** The longest that shutdown waits for barrier rounds. */
-const SETTLE_MILLISECONDS = 1_000;
 /** The delay of a timer that expires while its instance sheds messages. The model allows timers to be late. */
 const TIMER_RETRY_MILLISECONDS = 1_000;
 

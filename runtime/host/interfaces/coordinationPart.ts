@@ -22,8 +22,9 @@ export interface CoordinationPart {
    */
   createParticipant(context: CoordinationContext, component: number): Participant | undefined;
   openChannels(options: ChannelsOptions, participant: Participant | undefined): Channels;
-  /** Returns undefined if the system has no coordinator. */
-  createFences(options: FencesOptions): Fences | undefined;
+  coordinateProcess<Host extends CoordinatedHost, Burst>(
+    process: CoordinatedProcess<Host, Burst>,
+  ): ProcessCoordination<Host, Burst>;
   createFront(role: DeployedRole): Front;
   createPrecomputed(role: DeployedRole, counters: AheadCounters): Precomputed;
 }
@@ -32,6 +33,48 @@ export interface CoordinationPart {
 export interface Fences extends SenderFences {
   /** Takes a fence in place of its delivery to a host. */
   answer(receiver: DeployedInstance, coordination: HostCoordination | undefined, fence: Message): void;
+}
+
+/** Stands between the inbox of a process and those of its hosts that have channels. */
+export interface ProcessCoordination<Host, Burst> {
+  /** Undefined if the system has no coordinator. */
+  readonly fences: Fences | undefined;
+  /** The time that the partitions have spent waiting for their coordinators. */
+  readonly frozenMilliseconds: number;
+  start(): void;
+  /** Delivers or holds a message, within a turn of its host. */
+  accept(host: Host, message: Message, burst: Burst | undefined): void;
+  /** Tests whether a periodic timer must skip its tick. */
+  isBlocked(host: Host): boolean;
+  /** Must be called at the end of every turn. */
+  retryDeferred(): void;
+  /**
+   * Completes the decided barrier rounds on all partitions and starts no new ones. Call it before any process of the
+   * run stops. Rounds that take too long are completed at the next start.
+   */
+  settle(): Promise<void>;
+  stop(): void;
+}
+
+export interface CoordinatedHost {
+  readonly instance: DeployedInstance;
+  readonly channels: Channels | undefined;
+  readonly coordination: Participant | undefined;
+  readonly counters: ChannelCounters;
+  readonly turns: { within<T>(work: () => T): T };
+}
+
+export interface CoordinatedProcess<Host, Burst> extends Omit<FencesOptions, "onDrop"> {
+  readonly hosts: readonly Host[];
+  readonly hasFences: boolean;
+  readonly logProblem: (line: string) => void;
+  readonly isSuspended: () => boolean;
+  /** Adds messages to the inbox. */
+  readonly receive: (messages: readonly Message[]) => void;
+  readonly beginTurn: (host: Host) => void;
+  readonly deliver: (host: Host, message: Message, burst: Burst | undefined) => void;
+  /** Runs the start handlers and timers that a barrier has deferred. */
+  readonly resume: (host: Host) => void;
 }
 
 /** Records the pure calls of the component that computes ahead. */

@@ -2,15 +2,15 @@ import type { ChannelsOptions, CoordinationPart } from "../../../host/interfaces
 import type { CoordinationContext, Participant } from "../../../host/interfaces/participant.ts";
 import { CoordinatorParticipant } from "../barriers/coordinatorParticipant.ts";
 import { PartitionParticipant } from "../barriers/partitionParticipant.ts";
-import { createFences } from "../barriers/fences.ts";
 import { BroadcastReceiver } from "./broadcastReceiver.ts";
+import { ProcessCoordinator } from "./processCoordinator.ts";
 import { HostChannels } from "./hostChannels.ts";
 import { createFront, createPrecomputed } from "../ahead/computeAhead.ts";
 
 export const coordinationPart: CoordinationPart = {
   createParticipant,
   openChannels,
-  createFences,
+  coordinateProcess: (process) => new ProcessCoordinator(process),
   createFront,
   createPrecomputed,
 };

@@ -16,6 +16,9 @@ import { threadOwner } from "../state/owner.ts";
 
 const ROOTS: readonly object[] = [Object, Object.prototype, Function, Function.prototype];
 
+/** Where `__proto__` leads from the other values of a message, while it is no ordinary key. */
+const OF_VALUES: readonly object[] = [Array, String, Number, Boolean, Map, Set, Date].map(({ prototype }) => prototype);
+
 /** Each built-in that keys can reach. */
 const saved = new Map<object, { readonly properties: PropertyDescriptorMap; readonly prototype: object | null }>();
 let isIntact: (() => boolean) | undefined;
@@ -28,12 +31,13 @@ export function protectBuiltIns(): void {
   const mayLock = threadOwner() === "process";
   saved.clear();
   // The set grows during the iteration.
-  const reached = new Set(ROOTS);
+  const reached = new Set(hidesProto ? ROOTS : [...ROOTS, ...OF_VALUES]);
   for (const builtIn of reached) {
     if (mayLock && ROOTS.includes(builtIn)) Object.seal(builtIn);
     else if (mayLock) Object.freeze(builtIn);
     const properties = Object.getOwnPropertyDescriptors(builtIn);
     saved.set(builtIn, { properties, prototype: Reflect.getPrototypeOf(builtIn) });
+    if (OF_VALUES.includes(builtIn)) continue;
     for (const { value } of Object.values(properties)) if (Object(value) === value) reached.add(value as object);
   }
   const isSame = compileComparison([...reached].filter((builtIn) => !Object.isFrozen(builtIn)));

@@ -21,8 +21,7 @@ export function compileComparison(
   };
   const tests = objects.flatMap((object) => {
     const readings = readingsOf(object, bind).filter(([, value]) => !mayChange(object, value));
-    if (Object.isExtensible(object) && !types.isDate(object))
-      readings.push([`prototypeOf(${bind(object)})`, Object.getPrototypeOf(object)]);
+    if (Object.isExtensible(object) && !types.isDate(object)) readings.push(prototypeOf(object, bind(object)));
     return readings.map(([code, value]) => `is(${code}, ${bind(value)})`);
   });
   // The elements of an array are slow to count, and its `length` shows a new one.
@@ -35,6 +34,14 @@ export function compileComparison(
 
 /** An expression, and its present value. */
 type Reading = readonly [code: string, value: unknown];
+
+/** A function whose prototype has become data inherits another `constructor`, which is much cheaper to read. */
+function prototypeOf(object: object, self: string): Reading {
+  const inherits = typeof object === "function" && !Object.hasOwn(object, "constructor");
+  return inherits
+    ? [`${self}.constructor`, object.constructor]
+    : [`prototypeOf(${self})`, Object.getPrototypeOf(object)];
+}
 
 function readingsOf(object: object, bind: (value: unknown) => string): Reading[] {
   const self = bind(object);

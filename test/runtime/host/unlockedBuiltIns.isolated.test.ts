@@ -22,13 +22,18 @@ describe.each([{}, { isVolatile: true, tracksAll: false }])("with the options %j
     ["__proto__", "x"],
     ["__proto__", "toString"],
     ["toString.__proto__", "x"],
+    ["list.__proto__", "x"],
+    ["list.length.__proto__", "toFixed"],
+    ["constructor.name.__proto__", "x"],
     ["toString", "x"],
     ["constructor.prototype", "x"],
     ["constructor.prototype", "get"],
     ["constructor.constructor.prototype.call", "x"],
   ])("a write to %s.%s is undone, and its request rejected", (path, name) => {
     const stage = new Stage(options);
-    const target = path.split(".").reduce((object, key) => Reflect.get(object, key) as object, {});
+    const target = path
+      .split(".")
+      .reduce<object>((object, key) => Reflect.get(Object(object) as object, key) as object, { list: [] });
     const before: unknown = Reflect.get(target, name);
     stage.ask(() => Reflect.set(target, name, {}));
     expect(Reflect.get(target, name)).toBe(before);

@@ -6,23 +6,10 @@
  *
  * @module riven
  */
-export {
-  Role,
-  On,
-  Ask,
-  Every,
-  After,
-  OnStart,
-  OnRecover,
-  Durable,
-  Fifo,
-  Determines,
-  type AskOptions,
-  type DurableOptions,
-  type RoleOptions,
-} from "./markers.ts";
+export { Role, On, Ask, Every, After, OnStart, OnRecover, Durable, Fifo, Determines } from "./markers.ts";
+export type { AskOptions, DurableOptions, RoleOptions } from "./markerTypes.ts";
 export { Service, type ServiceOptions } from "./service.ts";
-export type { OnOptions } from "./metadata.ts";
+export type { OnOptions } from "./markerTypes.ts";
 export { Invariant } from "./invariant.ts";
 export type { ExternalEvent, NodeSnapshot, Snapshot } from "./snapshot.ts";
 export {
@@ -38,7 +25,8 @@ export {
   type Reply,
 } from "./references.ts";
 export { journal, timers, type Journal, type Timer, type Timers } from "./effects.ts";
-export { plan, type Plan, type ComponentStep, type Key, type Predictors } from "./plan.ts";
+export { plan } from "./plan.ts";
+export type { Plan, ComponentStep, Key, Predictors } from "./planTypes.ts";
 export { inert, injective, pure } from "./pure.ts";
 export { Ahead } from "./ahead.ts";
 export { port, type Port } from "./port.ts";

@@ -5,81 +5,23 @@
  */
 import type { AnyClass, RoleClass } from "./binding.ts";
 import { callerFile } from "./callerFile.ts";
-import {
-  ancestorsOf,
-  declaringMarks,
-  marksToExtend,
-  memberName,
-  type Marks,
-  type MemberContext,
-  type RoleDescription,
-  type OnOptions,
-  type Trigger,
-  type Dependency,
-} from "./metadata.ts";
+import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
+import type {
+  RoleDescription,
+  OnOptions,
+  Trigger,
+  Dependency,
+  AskOptions,
+  RoleOptions,
+  ClassMarker,
+  MethodMarker,
+  FieldMarker,
+  DurableOptions,
+} from "./markerTypes.ts";
 import { recordMembers } from "./roleMembers.ts";
-
-export type { Dependency, RoleDescription, Trigger };
 
 /** In milliseconds. */
 export const DEFAULT_DEADLINE = 5000;
-
-/** The options of {@link Ask}. */
-export interface AskOptions extends OnOptions {
-  /**
-   * The time for which a caller waits for the reply, in milliseconds.
-   *
-   * @defaultValue 5000. A service on threads has no limit, because no message can be lost there.
-   */
-  readonly deadline?: number;
-}
-
-/** The options of {@link Role}. */
-export interface RoleOptions {
-  /**
-   * Places the role outside the system. The messages that external roles send and receive form the observable history,
-   * which every rewrite preserves.
-   *
-   * An external role is an abstract class whose abstract methods are its handlers. An application or a benchmark
-   * supplies the subclass.
-   *
-   * @defaultValue false
-   */
-  readonly external?: boolean;
-  /**
-   * The methods of an external role that reply, as {@link Ask} handlers do. An abstract method cannot have a decorator.
-   *
-   * @example
-   * ```ts
-   * @Role({ external: true, asks: ["charge"], deadline: 2000 })
-   * export abstract class Bank {
-   *   abstract charge(m: { account: string; cents: number }): Promise<{ ok: boolean }>;
-   * }
-   * ```
-   */
-  readonly asks?: readonly string[];
-  /**
-   * The deadline of the methods in `asks`, in milliseconds.
-   *
-   * @defaultValue 5000
-   */
-  readonly deadline?: number;
-}
-
-/** A class decorator that works as both a standard and a legacy decorator. */
-export type ClassMarker = (target: RoleClass, context?: ClassDecoratorContext) => void;
-
-/** A method decorator that works as both a standard and a legacy decorator. */
-export interface MethodMarker {
-  (method: (...args: never[]) => unknown, context: ClassMethodDecoratorContext): void;
-  (prototype: object, name: string | symbol, descriptor: PropertyDescriptor): void;
-}
-
-/** A field decorator that works as both a standard and a legacy decorator. */
-export interface FieldMarker {
-  (value: undefined, context: ClassFieldDecoratorContext): void;
-  (prototype: object, name: string | symbol): void;
-}
 
 /**
  * Marks a class as a role, which is a kind of node. The role takes the name of the class.
@@ -250,22 +192,6 @@ export function OnRecover(): MethodMarker {
  */
 export function Durable({ classes = () => [] }: DurableOptions = {}): FieldMarker {
   return markField("@Durable", ({ durable }, name) => durable.set(name, classes));
-}
-
-/**
- * The options of {@link Durable}.
- *
- * @example
- * ```ts
- * @Durable({ classes: () => [Account] }) private readonly accounts = new Map<string, Account>();
- * ```
- */
-export interface DurableOptions {
-  /**
-   * The classes of the instances that handlers store in the field. Recovery finds a class by its name, among these and
-   * the classes of the initial values.
-   */
-  readonly classes?: () => readonly { readonly name: string; readonly prototype: object }[];
 }
 
 /**

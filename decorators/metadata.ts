@@ -5,68 +5,7 @@
  */
 import { defineMetadata, getOwnMetadata } from "reflect-metadata/no-conflict";
 import type { AnyClass, RoleClass } from "./binding.ts";
-
-/** The metadata that `@Role` records. */
-export interface RoleDescription {
-  readonly name: string;
-  readonly external: boolean;
-  /** The class has `@Service` in place of `@Role`. */
-  readonly isService?: true;
-  /** The value of that option of `@Service`. */
-  readonly ahead?: unknown;
-  /** The deadline, in milliseconds, of each handler of an external role that replies. */
-  readonly asks?: ReadonlyMap<string, number>;
-}
-
-/** The options of {@link On}. */
-export interface OnOptions {
-  /**
-   * The names of the method's parameters, if it takes anything other than one object and the sender. Callers then pass
-   * separate arguments, and the payload has one property for each. The methods of a service need no such list.
-   *
-   * @example
-   * ```ts
-   * @Ask({ parameters: ["key", "seconds"] }) lock(key: string, seconds = 30): boolean
-   * ```
-   */
-  readonly parameters?: readonly string[];
-  /**
-   * Whether the external roles may send the message. A handler that takes a sender names its senders in the type of that
-   * parameter instead. The option is required if only opaque code might send the message.
-   *
-   * @defaultValue true if no role sends the message, and false otherwise
-   * @example
-   * ```ts
-   * @Ask({ parameters: ["key"], external: true }) get(key: string): string | undefined
-   * ```
-   */
-  readonly external?: boolean;
-}
-
-/** The event that activates a handler. */
-export type Trigger =
-  /** `deadline`, in milliseconds, is present exactly when the handler replies (`@Ask`). */
-  | ({
-      readonly kind: "message";
-      readonly fifo: boolean;
-      readonly deadline?: number;
-      readonly isDeadlineSet?: true;
-    } & OnOptions)
-  | { readonly kind: "every"; readonly milliseconds: number }
-  /** A one-shot timer, scheduled by `this.timers.<timer>.set(…)`. */
-  | { readonly kind: "after"; readonly timer: string }
-  | { readonly kind: "start" }
-  | { readonly kind: "recover" };
-
-/**
- * A functional dependency between the columns of messages: equal values of all of `from` imply equal values of `to`.
- */
-export interface Dependency {
-  readonly from: readonly string[];
-  readonly to: string;
-  /** The handlers, in alphabetical order, whose messages obey one and the same function. */
-  readonly handlers: readonly string[];
-}
+import type { RoleDescription, Trigger, Dependency } from "./markerTypes.ts";
 
 // Engines do not define `Symbol.metadata` yet. Code compiled by `tsc` reads it when a decorated class is evaluated,
 // which happens after this module loads. esbuild and swc fall back to the registered symbol.

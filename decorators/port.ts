@@ -1,6 +1,7 @@
 /** Ports: external roles whose requests are answered inside the asking process. */
 import { currentBinding, isInsideNode } from "./binding.ts";
-import { deadlineOf, type AskOptions } from "./markers.ts";
+import { deadlineOf } from "./markers.ts";
+import type { AskOptions } from "./markerTypes.ts";
 import { standIn, unconnectedPort } from "./standIns.ts";
 
 /** Exists only in types, where it tells a port from the object behind it. */

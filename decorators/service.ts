@@ -1,6 +1,6 @@
 import { callerFile } from "./callerFile.ts";
 import { markRole } from "./markers.ts";
-import type { ComponentStep } from "./plan.ts";
+import type { ComponentStep } from "./planTypes.ts";
 
 /** The name of a parameter, a path such as `"order.sku"`, or a list of those. */
 type Columns = string | readonly string[];

@@ -3,7 +3,8 @@
  * object is alone: it has no peers, and its messages, timers and journal records go nowhere.
  */
 import { BOUND, isInsideNode, type RoleClass } from "./binding.ts";
-import { describeHandlers, describeRole, type Trigger } from "./markers.ts";
+import { describeHandlers, describeRole } from "./markers.ts";
+import type { Trigger } from "./markerTypes.ts";
 
 export type MessageTrigger = Pick<Extract<Trigger, { readonly kind: "message" }>, "deadline" | "parameters">;
 type Send = (handler: string, values: readonly unknown[], trigger: MessageTrigger) => unknown;

@@ -5,7 +5,7 @@
  * restores everything. With a further `seen = new Set()`, it would come back without `seen` while its siblings keep
  * their state, which no crash of the original does, so the whole node restarts.
  */
-import type { Trigger } from "../../decorators/markers.ts";
+import type { Trigger } from "../../decorators/markerTypes.ts";
 import { memberOf } from "../wire/routing/fieldPaths.ts";
 import type { ComponentRoute } from "../wire/routing/routingTable.ts";
 import type { DeployedComponent, DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";

@@ -4,7 +4,7 @@
  */
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { Trigger } from "../../decorators/markers.ts";
+import type { Trigger } from "../../decorators/markerTypes.ts";
 import type { FrozenRole } from "../state/constants/roleParts.ts";
 import type { ModuleConstant } from "../state/constants/moduleConstant.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";

@@ -8,7 +8,8 @@
  */
 import { initialInterval, isInitialTimer } from "../../decorators/conventions.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { DEFAULT_DEADLINE, type Trigger } from "../../decorators/markers.ts";
+import { DEFAULT_DEADLINE } from "../../decorators/markers.ts";
+import type { Trigger } from "../../decorators/markerTypes.ts";
 import type { FrozenRole } from "../state/constants/roleParts.ts";
 import { isOfPackageAt } from "./isCopyable.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";

@@ -1,5 +1,6 @@
 /** Stands in for the classes of external roles, which a deployed process does not have. */
-import { Role, type RoleOptions } from "../../decorators/markers.ts";
+import { Role } from "../../decorators/markers.ts";
+import type { RoleOptions } from "../../decorators/markerTypes.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { ISSUE_OPERATION } from "../wire/routing/roleHandlers.ts";
 import type { ExternalClients } from "./system.ts";

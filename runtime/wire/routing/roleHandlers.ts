@@ -10,7 +10,8 @@
  * The class that extends an external role is its *driver*. It has no decorators, so each of its methods is a handler,
  * except `request`, with which it issues operations.
  */
-import { describeHandlers, describeRole, type RoleDescription, type Trigger } from "../../../decorators/markers.ts";
+import { describeHandlers, describeRole } from "../../../decorators/markers.ts";
+import type { RoleDescription, Trigger } from "../../../decorators/markerTypes.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 
 /** A driver whose external role receives a message called `request` issues its operations with this method instead. */

@@ -1,5 +1,5 @@
 /** Makes generated payloads satisfy `@Determines`. */
-import type { Dependency } from "../../../decorators/markers.ts";
+import type { Dependency } from "../../../decorators/markerTypes.ts";
 import { printPayload } from "../../../runtime/index.ts";
 
 const SENDER = "from.id";

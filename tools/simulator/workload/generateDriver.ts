@@ -1,7 +1,9 @@
 /** Generates the driver of an external role from the schemas of the handlers that the role may call. */
 import type { RoleClass } from "../../../decorators/binding.ts";
-import { describeDependencies, type Dependency } from "../../../decorators/markers.ts";
-import { peers, self, type Peers } from "../../../decorators/references.ts";
+import { describeDependencies } from "../../../decorators/markers.ts";
+import type { Dependency } from "../../../decorators/markerTypes.ts";
+import { peers, self } from "../../../decorators/references.ts";
+import type { Peers } from "../../../decorators/references.ts";
 import type { NamedSchema, Schema, ValuePath, WorkloadSpec } from "../../../decorators/schema.ts";
 import {
   type Choose,

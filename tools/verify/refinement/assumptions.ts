@@ -1,5 +1,6 @@
 /** Checks the assumptions that `@Determines` declares against the messages of a run. */
-import { describeDependencies, type Dependency } from "../../../decorators/markers.ts";
+import { describeDependencies } from "../../../decorators/markers.ts";
+import type { Dependency } from "../../../decorators/markerTypes.ts";
 import { decodePayload, printPayload } from "../../../runtime/index.ts";
 import type { LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
 import { printDeterminant } from "../../simulator/workload/assumptions.ts";

@@ -24,6 +24,7 @@ const entries = {
     "runtime/index.ts",
     "runtime/threads/index.ts",
     "runtime/ahead/index.ts",
+    "runtime/tcp/index.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
     "runtime/wire/reservedHandlers.ts",
   ],

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { BuildFailure, Loader, OnLoadResult, Plugin } from "esbuild";
+import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbuild";
 import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
 import { lookupsOfFolder, lookupsOfImport } from "./lookups.ts";
 import { withoutComments } from "./withoutComments.ts";
@@ -49,7 +49,7 @@ export interface LinkedProgram {
   readonly inputs: readonly string[];
   /** Lists the other files whose change or appearance may change the program. */
   readonly lookups: () => readonly string[];
-  /** The absolute paths of those modules of Riven that contribute code. */
+  /** The absolute paths of those modules of Riven that contribute code, and that no `import()` defers. */
   readonly rivenModules: readonly string[];
 }
 
@@ -114,9 +114,8 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
     });
     const textOf = (file: string): string => outputFiles.find(({ path }) => path === file)?.text ?? "";
     const code = withCheapNames(textOf(outfile));
-    const rivenModules = Object.values(metafile.outputs)
-      .flatMap((output) => Object.entries(output.inputs))
-      .flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? resolve(root, path) : []))
+    const rivenModules = listEvaluated(metafile)
+      .map((path) => resolve(root, path))
       .filter(isRivenFile);
     return {
       code: standaloneRoot === undefined ? code : withoutComments(code),
@@ -128,6 +127,14 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
   } catch (error) {
     throw describe(error);
   }
+}
+
+function listEvaluated({ inputs, outputs }: Metafile): readonly string[] {
+  const output = Object.values(outputs).find(({ entryPoint }) => entryPoint !== undefined);
+  const reached = new Set([output?.entryPoint ?? ""]);
+  for (const module of reached)
+    for (const { path, kind } of inputs[module]?.imports ?? []) if (kind !== "dynamic-import") reached.add(path);
+  return [...reached].filter((path) => (output?.inputs[path]?.bytesInOutput ?? 0) > 0);
 }
 
 /**

@@ -22,7 +22,7 @@ export interface Bundle {
   readonly build: string;
   /** The bundled packages that ask for their own location, and so may need files that the bundle lacks. */
   readonly locating: readonly string[];
-  /** The absolute paths of those modules of Riven that contribute code. */
+  /** See `LinkedProgram.rivenModules`. */
   readonly rivenModules: readonly string[];
 }
 

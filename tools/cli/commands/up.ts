@@ -5,7 +5,8 @@ import { ForeignFileError, isForeign, writeOwnFiles } from "../../../plugin/inte
 import { type ClusterFile, identityOf, OPERATOR, type Program, queryCluster } from "../../../runtime/index.ts";
 import { planCluster } from "../../cluster/deploy/planCluster.ts";
 import { LOCAL_FILE, LocalCluster } from "../../cluster/local/localCluster.ts";
-import { RELAY_CLIENTS, serveRelay } from "../../cluster/process/processCommands.ts";
+import { serveRelay } from "../../cluster/process/processCommands.ts";
+import { RELAY_CLIENTS } from "../../cluster/process/defaults.ts";
 import { bundleProgram, loadProgram, type ProgramCommandOptions, withProgramOptions } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";

@@ -2,28 +2,14 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import {
-  type ClusterFile,
-  type ClusterProcess,
-  type Deployment,
-  deployAwayFromServers,
-  diskFiles,
-  placeProcesses,
-  type ProcessRecord,
-  type Program,
-  readClusterFile,
-  readProcessRecord,
-  temporaryDirectory,
-} from "../../../runtime/index.ts";
+import { type ClusterFile, type ClusterProcess, type Deployment, deployAwayFromServers, diskFiles, placeProcesses, type ProcessRecord, type Program, readClusterFile, readProcessRecord, temporaryDirectory } from "../../../runtime/index.ts";
 import { SIGNALS } from "../heldSignals.ts";
 import { type Changes, describeChanges, DRY_RUN, fitData, type FitOptions, FITS_ALREADY } from "./fitData.ts";
 import { copyWholeSystem, gather, type Gathered, scatter } from "./transfer.ts";
 import { type HeldVolume, PREVIOUS } from "./volume.ts";
 import { fetchVolumes, replaceVolumes, type VolumeOptions, withVolumes } from "./volumes.ts";
 import type { Result } from "../result.ts";
-
-/** Names the only build that may make the first start on migrated data, whose types may still suit the old one. */
-export const BUILD_FILE = "required.build";
+import { BUILD_FILE } from "./buildFile.ts";
 
 export interface DataOptions extends VolumeOptions {
   readonly cluster: string;

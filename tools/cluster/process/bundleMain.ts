@@ -1,12 +1,11 @@
 /** The command line of a bundle. The commands that `riven` also has take the same arguments. */
 import { inspect, parseArgs, types } from "node:util";
-import { CLUSTER_FILE, jsonLog, type Parts, type Program } from "../../../runtime/index.ts";
+import { CLUSTER_FILE, jsonLog, type Parts, type Program } from "../../../runtime/tcp/index.ts";
 import { flushOutput, ignoreClosedPipes } from "../../standardStreams.ts";
 import type { Migration } from "../data/convertFields.ts";
-import { backup, migrateCluster, restore } from "../data/dataCommands.ts";
 import { guardOutput } from "./guardOutput.ts";
 import { mapStackTraces } from "./mapStackTraces.ts";
-import { admit, RELAY_CLIENTS, serveRelay, status } from "./processCommands.ts";
+import { RELAY_CLIENTS } from "./defaults.ts";
 import type { Result } from "../result.ts";
 import { serve } from "./serve.ts";
 
@@ -105,11 +104,11 @@ function exitOnUncaughtError(fields: object): void {
 }
 
 /** @param becomeServer Takes the fields of the log's lines. Its promise resolves when the process is told to stop. */
-function execute(
+async function execute(
   program: BuiltProgram,
   args: readonly string[],
   becomeServer: (fields: object) => Promise<void>,
-): Result | Promise<Result> {
+): Promise<Result> {
   const { values, positionals } = parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true });
   const { cluster, tls, data, retry } = values;
   if (data === "") throw new Error("--data is empty, perhaps because an environment variable is. Name a directory.");
@@ -137,6 +136,9 @@ function execute(
     const options = { process: operand, data, retry, exposeMonitor: values["expose-monitor"] };
     return serve({ ...program, ...access, ...options }, becomeServer({ process: operand }));
   }
+  // A server evaluates none of the other commands.
+  const { admit, serveRelay, status } = await import("./processCommands.ts");
+  const { backup, migrateCluster, restore } = await import("../data/dataCommands.ts");
   if (command === "admit") return admit({ ...access, wait, acceptDataLoss }, operands);
   if (command === "status" && hasNone) return status(access);
   if (command === "backup" && operand !== undefined) return backup(conversion, operand);

@@ -1,4 +1,4 @@
-import { isFarBehind } from "../../../runtime/index.ts";
+import { isFarBehind } from "../../../runtime/tcp/index.ts";
 import { rethrowUnlessClosed } from "../../standardStreams.ts";
 
 /** Node's own streams for a pipe, a socket or a terminal have such a handle. */

@@ -1,27 +1,6 @@
 /** The commands that `riven` and every bundle have in common. A bundle contains this file, but not the compiler. */
-import {
-  type ClusterAccess,
-  type AccessOptions,
-  identityOf,
-  type LogicalAddress,
-  BackPressure,
-  certifiedId,
-  initCluster,
-  type Log,
-  Clients,
-  openOperator,
-  type ProcessStatus,
-  type Program,
-  queryCluster,
-  Relay,
-  replaceProcesses,
-  SUFFIX_MARK,
-  requireReachable,
-} from "../../../runtime/index.ts";
+import { type ClusterAccess, type AccessOptions, identityOf, type LogicalAddress, BackPressure, certifiedId, initCluster, type Log, Clients, openOperator, type ProcessStatus, type Program, queryCluster, Relay, replaceProcesses, SUFFIX_MARK, requireReachable } from "../../../runtime/index.ts";
 import type { Result } from "../result.ts";
-
-/** The default of {@link RelayOptions.clients}. */
-export const RELAY_CLIENTS = 16;
 
 export interface RelayOptions extends Program, AccessOptions {
   readonly port: number;

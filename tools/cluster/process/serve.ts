@@ -15,10 +15,8 @@ import {
   startNode,
   type StartNodeOptions,
   takeThread,
-} from "../../../runtime/index.ts";
-import { serveVolume } from "../data/remoteVolume.ts";
-import { holdDirectory } from "../data/volume.ts";
-import { BUILD_FILE } from "../data/dataCommands.ts";
+} from "../../../runtime/tcp/index.ts";
+import { BUILD_FILE } from "../data/buildFile.ts";
 import type { Result } from "../result.ts";
 
 const RETRY_MILLISECONDS = 10_000;
@@ -124,6 +122,8 @@ async function lend(context: Context, file: ClusterFile, connection: Connection)
   log(problem, "info");
   const close = await standBy({ ...context, cluster: file, problem, onHold: () => false });
   void ended.then(() => connection.close("the process is stopping"));
+  const { serveVolume } = await import("../data/remoteVolume.ts");
+  const { holdDirectory } = await import("../data/volume.ts");
   const isReplaced = await serveVolume(connection, () => holdDirectory(process, data));
   close();
   // After a refused `migrate`, the file on disk describes partitions that the data does not have.

@@ -29,6 +29,8 @@ export interface BuildManifest extends Manifest {
   readonly digest: string;
   /** The optional parts of the runtime that its hosts need. Absent if they may need any. */
   readonly parts?: readonly string[] | undefined;
+  /** A role may run code of the application beyond the inputs, so the loader must bind every module. */
+  readonly runsUnlistedCode?: true;
   /** The names of the other files in the folder. */
   readonly outputs: readonly string[];
 }

@@ -7,7 +7,7 @@ import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
-import { emitManifest, identifyInputs } from "./emit/emitManifest.ts";
+import { emitManifest, identifyInputs, runsUnlistedCode } from "./emit/emitManifest.ts";
 import { listParts } from "./emit/listParts.ts";
 import { ProgramSources } from "./emit/source/sources.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
@@ -19,6 +19,7 @@ import { analyseProject } from "./frontend/read/analyseRoles.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
 import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
+import { OUTPUT_FOLDER } from "./loader/findSources.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
 import { relianceOf } from "./rules/reliance.ts";
@@ -27,8 +28,7 @@ import type { CompileResult } from "./compileResult.ts";
 import { describeEmittedErrors } from "./describeEmittedErrors.ts";
 import { hasSummaries } from "./needsPrecision.ts";
 
-/** The subfolder of a protocol's folder that receives the generated components. */
-export const OUTPUT_FOLDER = "rewritten";
+export { OUTPUT_FOLDER };
 
 /** Finds the module that exports the rewritten system of the protocol in a folder, or the path that it would have. */
 export function outputIndex(folder: string, exists?: (path: string) => boolean): string {
@@ -84,7 +84,7 @@ function emit(
       errors = check();
     }
     const reported = options.allowsMissingPackage === true && errors.some(isMissingPackage) ? [] : errors;
-    const manifest = inputs === undefined ? [] : [emitManifest(inputs, files)];
+    const manifest = inputs === undefined ? [] : [emitManifest(inputs, files, runsUnlistedCode(protocol, schema))];
     return {
       files: errors.length === 0 ? [...files, ...manifest] : [],
       diagnostics: describeEmittedErrors(open, reported),

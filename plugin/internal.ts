@@ -31,7 +31,7 @@ export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/
 export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
 export { folderWith } from "./loader/folderWith.ts";
 export { nearestConfig } from "./frontend/config/nearestConfig.ts";
-export { PLAN_FILE, findModule, hasService, isNamed } from "./frontend/config/protocolFolder.ts";
+export { PLAN_FILE, findModule, hasService, isNamed, seemsToDeclareRole } from "./frontend/config/protocolFolder.ts";
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
 export { isolationOffers } from "./frontend/offerIsolation.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { digestOfText, MANIFEST_FILE, type BuildManifest, type Manifest } from "../../decorators/manifest.ts";
-import type { BuiltSources } from "../../decorators/schema.ts";
+import type { BuiltSources, ProtocolSchema } from "../../decorators/schema.ts";
 import { VERSION } from "../../decorators/version.ts";
 import { nearestConfig } from "../frontend/config/nearestConfig.ts";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
@@ -49,8 +49,38 @@ export function identifyInputs(
   };
 }
 
-export function emitManifest({ manifest, sources }: BuildInputs, files: readonly EmittedFile[]): EmittedFile {
+export function emitManifest(
+  { manifest, sources }: BuildInputs,
+  files: readonly EmittedFile[],
+  isOpen: boolean,
+): EmittedFile {
   const outputs = files.map(({ path }) => posix.basename(path)).sort();
-  const whole: BuildManifest = { digest: sources.digest, ...manifest, parts: sources.parts, outputs };
+  const whole: BuildManifest = {
+    digest: sources.digest,
+    ...manifest,
+    parts: sources.parts,
+    ...(isOpen && { runsUnlistedCode: true }),
+    outputs,
+  };
   return { path: `${sources.folder}/${MANIFEST_FILE}`, text: `${JSON.stringify(whole, undefined, 2)}\n` };
+}
+
+/** Opaque code may call back into the application, and an argument may be an instance of one of its subclasses. */
+export function runsUnlistedCode({ roles }: Protocol, schema: ProtocolSchema): boolean {
+  const seen = new Set<unknown>();
+  const hasClass = (part: unknown): boolean => {
+    if (typeof part !== "object" || part === null || seen.has(part)) return false;
+    seen.add(part);
+    const { kind, name = "", isOfPackage } = part as { kind?: string; name?: string; isOfPackage?: true };
+    if (kind === "opaque") return isOfPackage !== true;
+    if (kind === "reference") return hasClass(schema.definitions[name]);
+    return "class" in part || Object.values(part).some(hasClass);
+  };
+  return roles.some(({ name, external, isService, opaque, omitted, handlers }) => {
+    if (external) return false;
+    const { parameters, rest } = schema.roles[name] ?? {};
+    const isOpaque = opaque.length > 0 || handlers.some(({ body }) => body?.opaque.length !== 0);
+    // The arguments of a service are copied to its threads.
+    return isOpaque || (!isService && (omitted !== undefined || hasClass([parameters, rest])));
+  });
 }

@@ -2,7 +2,7 @@
  * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up
  * `Promise`, the timers, the clock and the random sources at each use: in the host during an activation, and otherwise
  * in Node. It also makes the module record its constants, which a rewritten system freezes, and speeds up spreads.
- * Application code passes through it too, so all other text stays as it is, on its line. The result imports nothing from
+ * All other text stays as it is, on its line. The result imports nothing from
  * Riven. See decorators/ambient.ts and runtime/host/scope/hostedGlobals.ts.
  */
 import { readFileSync } from "node:fs";
@@ -78,7 +78,7 @@ function isLibraryFile(file: string): boolean {
   return dependents.get(folder) !== true;
 }
 
-function dependsOnRiven(folder: string): boolean {
+export function dependsOnRiven(folder: string): boolean {
   try {
     const text = readFileSync(join(folder, "package.json"), "utf8").replace(/^\uFEFF/, "");
     const { dependencies, peerDependencies } = JSON.parse(text) as { readonly [key: string]: object | undefined };

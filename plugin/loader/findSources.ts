@@ -3,15 +3,24 @@ import { readdirSync, type Dirent } from "node:fs";
 import { join } from "node:path";
 
 const MODULE = /(?<!\.d)\.[cm]?[jt]sx?$/;
-const GENERATED = /^(?:rewritten|dist)$/;
+
+/** The subfolder of a protocol's folder that receives the generated components. */
+export const OUTPUT_FOLDER = "rewritten";
 
 /** Lists the modules in a folder and below it that an author may have written, sorted. */
 export function findSources(folder: string): readonly string[] {
   return entriesOf(folder).flatMap((entry) => {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) return GENERATED.test(entry.name) ? [] : findSources(path);
+    if (entry.isDirectory()) return [OUTPUT_FOLDER, "dist"].includes(entry.name) ? [] : findSources(path);
     return entry.isFile() && MODULE.test(entry.name) ? [path] : [];
   });
+}
+
+/** Lists the generated folders below a folder, and their compiled forms. */
+export function findOutputFolders(folder: string): readonly string[] {
+  return entriesOf(folder)
+    .filter((entry) => entry.isDirectory())
+    .flatMap(({ name }) => (name === OUTPUT_FOLDER ? join(folder, name) : findOutputFolders(join(folder, name))));
 }
 
 function entriesOf(folder: string): readonly Dirent[] {

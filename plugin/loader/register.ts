@@ -1,5 +1,5 @@
 /**
- * The entry point `riven/register`. It binds the modules of a program to Riven's hosts, which roles need in order to
+ * The entry point `riven/register`. It binds the modules that the builds list to Riven's hosts, which roles need in order to
  * use `async`, promises and timers, and it activates `Ahead`. It follows the loader that compiles TypeScript.
  *
  * @example

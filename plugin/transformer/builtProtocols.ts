@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { isCurrent, MANIFEST_FILE, readManifest, type Manifest } from "../../decorators/manifest.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { type Diagnostic, isError } from "../diagnostics/index.ts";
 import { Engine } from "../editor/index.ts";
@@ -70,6 +71,15 @@ export class BuiltProtocols {
     const diagnostics = compiled.diagnostics.filter((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic));
     const schema = compiled.schema ?? schemaOfFolder(folder);
     return { folder, root: compiled.root, diagnostics, isWritten: false, roles: [], outputs: [], inputs, schema };
+  }
+
+  /** Returns the manifest that a build would write, without writing it. A protocol with errors has none. */
+  manifestOf(folder: string): Manifest | undefined {
+    const output = join(folder, OUTPUT_FOLDER);
+    const written = readManifest(output);
+    if (isCurrent(written, output)) return written;
+    const emitted = this.#compile(folder).compiled.files.find(({ path }) => path.endsWith(`/${MANIFEST_FILE}`));
+    return emitted && (JSON.parse(emitted.text) as Manifest);
   }
 
   #compile(folder: string): { readonly compiled: CompileResult; readonly inputs: readonly string[] } {

@@ -2,17 +2,24 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import { buildSync, type BuildOptions, type Loader } from "esbuild";
-import type { SourceMapCompact, UnpluginContextMeta, UnpluginOptions, UnpluginMessage } from "unplugin";
+import type {
+  SourceMapCompact,
+  UnpluginBuildContext,
+  UnpluginContextMeta,
+  UnpluginOptions,
+  UnpluginMessage,
+} from "unplugin";
 import type { Diagnostic } from "../diagnostics/index.ts";
 import { messageOf } from "../editor/index.ts";
 import { programFunction, TYPESCRIPT } from "./adaptationOf.ts";
 import type { BundlerOptions } from "./adaptModule.ts";
+import { BoundModules } from "./boundModules.ts";
 import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
 import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
 import { nearestConfig } from "../internal.ts";
-import { bindModule, isProjectModule } from "../loader/bindModule.ts";
+import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
 
@@ -25,7 +32,7 @@ export function createBundlerPlugins(
   protocols: BuiltProtocols,
   packWorker: PackWorker,
 ): UnpluginOptions[] {
-  return [attachRewrites(options, framework, protocols, packWorker), bindModules()];
+  return [attachRewrites(options, framework, protocols, packWorker), bindModules(new BoundModules(protocols))];
 }
 
 function attachRewrites(
@@ -108,12 +115,19 @@ function attachRewrites(
  * Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's
  * own compiler sees the source.
  */
-function bindModules(): UnpluginOptions {
+function bindModules(bound: BoundModules): UnpluginOptions {
   let loaders: BuildOptions["loader"];
-  const handler = (code: string, file: string): { code: string; map: string | null } | undefined => {
+  function handler(
+    this: Pick<UnpluginBuildContext, "addWatchFile">,
+    code: string,
+    file: string,
+  ): BoundModule | undefined {
     if (!isProjectModule(file) || !existsSync(file)) return undefined;
-    return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
-  };
+    if (bound.has(file)) return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
+    // A bundler caches the module, which a role may import later.
+    for (const input of bound.inputs) this.addWatchFile(input);
+    return undefined;
+  }
   const config = (build: BuildOptions): void => {
     // esbuild gives a module that another plugin has loaded to no further plugin, so its classes could lose their
     // names.

@@ -12,8 +12,9 @@ import { withBaseConfigs } from "../link/configurations.ts";
 import { hashFiles, isGenerated, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../internal.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
+import { BoundModules } from "./boundModules.ts";
 import type { BuiltProtocols } from "./builtProtocols.ts";
-import { bindModule, isProjectModule } from "../loader/bindModule.ts";
+import { bindModule } from "../loader/bindModule.ts";
 import { rewriteInPlace } from "../loader/rewriteInPlace.ts";
 import { finishCompiled, prepareSource, renderAll, splitInlineMap, textOf } from "./transform.ts";
 import { toJavaScript } from "./transpile.ts";
@@ -29,6 +30,10 @@ export interface JestOptions {
     /** The transformer that compiles TypeScript, written as in Jest's `transform`. The default is esbuild. */
     readonly compiler?: string | readonly [name: string, options: object];
   };
+}
+
+interface ModuleOptions extends JestOptions {
+  readonly isBound: boolean;
 }
 
 /** Another transformer, such as ts-jest. */
@@ -53,13 +58,17 @@ export interface JestTransformer {
 }
 
 export function createJestTransformer(protocols: BuiltProtocols): JestTransformer {
-  return { process: (text, file, options) => transformModule(text, file, options, protocols), getCacheKey };
+  const bound = new BoundModules(protocols);
+  return {
+    process: (text, file, options) => transformModule(text, file, { ...options, isBound: bound.has(file) }, protocols),
+    getCacheKey: (text, file, options) => getCacheKey(text, file, { ...options, isBound: bound.has(file) }),
+  };
 }
 
 function transformModule(
   text: string,
   file: string,
-  options: JestOptions,
+  options: ModuleOptions,
   protocols: BuiltProtocols,
 ): ReturnType<JestTransformer["process"]> {
   const source = prepareSource(text, file, options.transformerConfig ?? {}, protocols) ?? { code: text, built: [] };
@@ -68,7 +77,7 @@ function transformModule(
   const compiler = compilerOf(options);
   const { code, map } =
     compiler === undefined ? compileWithEsbuild(source, file, options) : compileWith(compiler, source, file, options);
-  const whole = `${code}\n${PROTECT_AMBIENT}\n`;
+  const whole = options.isBound ? `${code}\n${PROTECT_AMBIENT}\n` : code;
   return {
     // After instrumenting a module, Jest traces its stack frames only through a map in the code.
     code: options.instrument ? textOf({ code: whole, map }) : whole,
@@ -77,7 +86,7 @@ function transformModule(
   };
 }
 
-function getCacheKey(text: string, file: string, options: JestOptions): string {
+function getCacheKey(text: string, file: string, options: ModuleOptions): string {
   const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
   const others = dependencies(text, file, transformerConfig);
   const parts = [
@@ -87,6 +96,7 @@ function getCacheKey(text: string, file: string, options: JestOptions): string {
     configString,
     instrument,
     options.collectCoverage,
+    options.isBound,
     supportsStaticESM,
     compilerOf(options)?.getCacheKey(text, file, options),
     ...others,
@@ -129,17 +139,22 @@ function compilerOf({ config, configString, transformerConfig }: JestOptions): C
   return compilers.get(key);
 }
 
-function compileWith(compiler: Compiler, source: AdaptedModule, file: string, options: JestOptions): AdaptedModule {
+function compileWith(compiler: Compiler, source: AdaptedModule, file: string, options: ModuleOptions): AdaptedModule {
   // ts-jest would check a generated file against the siblings that it read before the build. The directive replaces a
   // line of the header, so that the source map still holds.
   const text = isGenerated(source.code) ? source.code.replace(/^.*\r?\n/, "// @ts-nocheck\n/*") : source.code;
   const { code } = compiler.process(text, file, { ...options, instrument: false });
-  return finishCompiled(splitInlineMap(code), file, source, options.collectCoverage);
+  return finishCompiled(
+    splitInlineMap(code),
+    file,
+    source,
+    options.isBound ? { isCovered: options.collectCoverage === true } : undefined,
+  );
 }
 
-function compileWithEsbuild(source: AdaptedModule, file: string, options: JestOptions): AdaptedModule {
+function compileWithEsbuild(source: AdaptedModule, file: string, options: ModuleOptions): AdaptedModule {
   const binding = { buildSync, isCovered: options.collectCoverage === true, tsconfig: nearestConfig(dirname(file)) };
-  const bound = isProjectModule(file) ? bindModule(textOf(source), file, binding) : undefined;
+  const bound = options.isBound ? bindModule(textOf(source), file, binding) : undefined;
   const { code, map } = toJavaScript(textOf(bound ?? source), file, options.supportsStaticESM);
   // Istanbul would count esbuild's getters of the exports as functions.
   return { code: code.replace(/^__export\(\w+_exports/m, "/* istanbul ignore next */ $&"), map };

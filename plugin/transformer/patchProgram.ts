@@ -8,7 +8,9 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { ts } from "ts-morph";
 import { messageOf } from "../editor/index.ts";
 import { isNamed, PLAN_FILE } from "../internal.ts";
+import { isProjectModule } from "../loader/bindModule.ts";
 import type { RivenOptions } from "./adaptModule.ts";
+import { BoundModules } from "./boundModules.ts";
 import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 import { finishCompiled, prepareSource, renderAll, splitInlineMap, textOf, type PreparedSource } from "./transform.ts";
 
@@ -30,7 +32,7 @@ export function patchProgram(
   const { sources, built } = prepareProgram(program, options, protocols);
   const prepared = createPrepared(typescript, program, sources);
   redirectChecks(program, prepared);
-  redirectEmit(typescript, program, prepared, sources);
+  redirectEmit(typescript, program, prepared, sources, new BoundModules(protocols));
 
   // An incremental build would keep the diagnostics of a file after an edit of the plan had resolved them.
   const diagnostics = [
@@ -100,23 +102,35 @@ function redirectEmit(
   program: IncrementalProgram,
   prepared: IncrementalProgram,
   sources: Sources,
+  bound: BoundModules,
 ): void {
   const { writeFile } = typescript.createCompilerHost(program.getCompilerOptions());
   const pending = [...sources.keys()].flatMap((file) => prepared.getSourceFile(file) ?? []);
   program.emit = (file, write = writeFile, ...rest) => {
-    if (file === undefined) return prepared.emit(undefined, finishing(write, sources), ...rest);
-    // An incremental build asks only for the files that it has seen change, and its writer knows no others.
+    if (file === undefined)
+      return prepared.emit(
+        undefined,
+        finishing(write, sources, (path) => bound.has(path)),
+        ...rest,
+      );
+    // An incremental build asks only for the files that it has seen change, and its writer knows no others. It would
+    // not write a module again when a role begins to import it, so it binds them all.
     const [, onlyDeclarations] = rest;
     if (!onlyDeclarations)
-      for (const other of pending.splice(0)) prepared.emit(other, finishing(writeFile, sources), ...rest);
+      for (const other of pending.splice(0))
+        prepared.emit(other, finishing(writeFile, sources, isProjectModule), ...rest);
     const counterpart = prepared.getSourceFile(file.fileName);
     if (counterpart === undefined) return { emitSkipped: false, diagnostics: [] };
-    return prepared.emit(counterpart, finishing(write, sources), ...rest);
+    return prepared.emit(counterpart, finishing(write, sources, isProjectModule), ...rest);
   };
 }
 
 /** Applies the second step to the JavaScript that TypeScript writes. A separate source map precedes its module. */
-function finishing(write: ts.WriteFileCallback, sources: Sources): ts.WriteFileCallback {
+function finishing(
+  write: ts.WriteFileCallback,
+  sources: Sources,
+  isBound: (file: string) => boolean,
+): ts.WriteFileCallback {
   const maps = new Map<string, string>();
   return (path, text, hasByteOrderMark, onError, files, data) => {
     if (/\.[cm]?jsx?\.map$/.test(path)) return void maps.set(path, text);
@@ -128,14 +142,15 @@ function finishing(write: ts.WriteFileCallback, sources: Sources): ts.WriteFileC
     const errors = renderAll(source?.built ?? [], "error");
     if (errors !== "") return writeText(`throw new Error(\n${JSON.stringify(errors)});\n${text}`);
 
+    const binding = isBound(file) ? {} : undefined;
     const separateMap = maps.get(`${path}.map`);
     if (separateMap === undefined) {
       const compiled = splitInlineMap(text);
-      const finished = finishCompiled(compiled, file, source);
+      const finished = finishCompiled(compiled, file, source, binding);
       return writeText(compiled.map === undefined ? finished.code : textOf(finished));
     }
     const comment = text.lastIndexOf("//# sourceMappingURL=");
-    const finished = finishCompiled({ code: text.slice(0, comment), map: separateMap }, file, source);
+    const finished = finishCompiled({ code: text.slice(0, comment), map: separateMap }, file, source, binding);
     write(`${path}.map`, finished.map ?? separateMap, false, onError, files);
     return writeText(finished.code + text.slice(comment));
   };

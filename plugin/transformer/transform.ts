@@ -2,7 +2,7 @@
  * The transform of which every integration is an adapter. It has one step on each side of the project's own compiler:
  *
  * 1. {@link prepareSource} activates `Ahead`, builds the protocols that a module needs, and attaches their rewrites.
- * 2. `bindModule` lowers `async`, binds the globals and records the constants.
+ * 2. `bindModule` lowers `async`, binds the globals and records the constants, in the modules that a build lists.
  *
  * `riven/register` and `bundleModules` build no protocol, because they run what `riven build` has written.
  *
@@ -12,7 +12,7 @@
 import remapping from "@jridgewell/remapping";
 import { ABSENT } from "../../decorators/manifest.ts";
 import { renderDiagnostics, sourceFiles, type Diagnostic } from "../diagnostics/index.ts";
-import { bindModule, isProjectModule, withInlineMap } from "../loader/bindModule.ts";
+import { bindModule, withInlineMap, type BindOptions } from "../loader/bindModule.ts";
 import { rewriteInPlace } from "../loader/rewriteInPlace.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import type { AdaptedModule, AdaptOptions } from "./adaptModule.ts";
@@ -68,16 +68,17 @@ function prepareInPlace(text: string, file: string, { rewrite, external }: Adapt
  * Binds the JavaScript of a compiler that reads no source maps, and makes its map lead to the author's file.
  *
  * @param source What the compiler received in place of the file's text.
+ * @param binding Absent for a module that stays as it is.
  */
 export function finishCompiled(
   compiled: AdaptedModule,
   file: string,
   source: AdaptedModule | undefined,
-  isCovered = false,
+  binding: BindOptions | undefined,
 ): AdaptedModule {
   const map = compiled.map && source?.map ? composeMaps(compiled.map, source.map) : compiled.map;
   const mapped = { code: compiled.code, map };
-  return (isProjectModule(file) ? bindModule(textOf(mapped), file, { isCovered }) : undefined) ?? mapped;
+  return (binding && bindModule(textOf(mapped), file, binding)) ?? mapped;
 }
 
 function composeMaps(later: string, earlier: string): string {

@@ -275,7 +275,10 @@ export class HostAssembly {
     protectBuiltIns();
     const hasCode = deployed.componentClass !== CoordinatorOfPartitions;
     const schema = hasCode ? deployment.schema?.roles[role.name] : undefined;
-    const continues = requireLoader(role.name, deployed.componentClass, deployed.route.continues ?? false, schema);
+    requireLoader(role.name, deployed.componentClass, schema);
+    // A role that runs as written has no route from the compiler.
+    const schedules = deployed.componentClass === role.roleClass && schema?.boundDeclarations !== undefined;
+    const continues = deployed.route.continues !== undefined || schedules;
     if (continues) requirePart(parts, "async", this.instance);
     return continues;
   }

@@ -21,7 +21,7 @@ import { mayHoldForeignObjects } from "./foreignObjects.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { derivePlanRules } from "./planRules.ts";
 import { permittedSenders } from "./senders.ts";
-import { timerDeclarations } from "./timerDeclarations.ts";
+import { readsInternals, timerDeclarations } from "./timerDeclarations.ts";
 import { messageOf } from "../../model/variants.ts";
 import { errorClassesOf } from "../read/classesOf.ts";
 import { listSendableClasses } from "../read/decoratedClasses.ts";
@@ -119,8 +119,8 @@ export function deriveSchema(
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const observesAliases = role.observesRestart !== undefined && role.observesRestart.isSuspected !== true;
     const listened = listenedFields(role);
-    const needsLoader =
-      !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
+    const schedules = role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
+    const needsLoader = !role.external && (schedules || readsInternals(open, declaration));
     const boundDeclarations = role.external ? [] : timerDeclarations(open, declaration);
     const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((timer) => timer.class))];
     return {

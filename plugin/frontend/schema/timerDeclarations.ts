@@ -1,3 +1,4 @@
+import { isBuiltin } from "node:module";
 import { Node } from "ts-morph";
 import { SCHEDULERS, type BoundDeclaration } from "../../../decorators/ambient.ts";
 import { moduleNameOf, packageOf } from "../../loader/packageOf.ts";
@@ -29,6 +30,21 @@ export function timerDeclarations(open: OpenProject, role: DecoratedClass): read
     };
   });
 }
+
+/** Tests whether a role's code calls a function that would misread the views of the state; see runtime/state/plainView.ts. */
+export function readsInternals(open: OpenProject, role: DecoratedClass): boolean {
+  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const isReader = (node: Node): boolean => {
+    const { module, path = [] } = externalName(node) ?? {};
+    return READS_INTERNALS.has(path.at(-1) ?? "") && (module === undefined || isBuiltin(module));
+  };
+  return roleCode(role, code).units.some((unit) => code.find(unit, "reads internals", isReader).length > 0);
+}
+
+const READS_INTERNALS: ReadonlySet<string> = new Set([
+  ...["structuredClone", "isFrozen", "isSealed", "isExtensible"],
+  ...["deepEqual", "deepStrictEqual", "notDeepEqual", "notDeepStrictEqual", "isDeepStrictEqual"],
+]);
 
 /** Returns undefined for `export default () => …`, a destructuring, and a class inside a function. */
 function topLevelName(unit: Node): string | undefined {

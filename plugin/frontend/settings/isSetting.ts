@@ -24,7 +24,7 @@ export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, made
     return false;
   const result = checker.getReturnTypeOfSignature(signature);
   const receiver = isAccess(call.expression) ? checker.getTypeAtLocation(call.expression.expression) : undefined;
-  const isChained = receiver !== undefined && isSameKind(result, receiver);
+  const isChained = receiver !== undefined && isSameKind(checker, result, receiver);
   if (((checker.getAwaitedType(result) ?? result).flags & ts.TypeFlags.Void) !== 0) return true;
   if (isDropped(call)) return madeBy === undefined || isChained;
   if (!isChained || declaration.parameters.every((parameter) => checker.isOptionalParameter(parameter))) return false;
@@ -32,9 +32,10 @@ export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, made
   return madeBy === undefined || (ts.isNewExpression(madeBy) && declaration.type?.kind === ts.SyntaxKind.ThisType);
 }
 
-/** Ignores type arguments. A class has the symbol of its instances. */
-function isSameKind(result: ts.Type, receiver: ts.Type): boolean {
-  if (receiver.getConstructSignatures().length > 0) return result === receiver;
+/** Admits a base class, and other type arguments. A class is not of the kind of its instances, but has their symbol. */
+function isSameKind(checker: ts.TypeChecker, result: ts.Type, receiver: ts.Type): boolean {
+  if (result === receiver || (result.isClass() && checker.isTypeAssignableTo(receiver, result))) return true;
+  if (receiver.getConstructSignatures().length > 0) return false;
   return result.getSymbol() !== undefined && result.getSymbol() === receiver.getSymbol();
 }
 

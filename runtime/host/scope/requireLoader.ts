@@ -1,6 +1,6 @@
 /**
- * Decides whether a role can run although Riven's loader has not processed its module. The loader replaces promises and
- * timers by those of the host.
+ * Refuses a role whose code needs Riven's loader, and has not passed through it. The loader replaces promises and timers
+ * by those of the host, and the role's schema names the declarations that use them.
  *
  * Runs without the loader:
  *
@@ -12,61 +12,28 @@
  */
 import { ambient, type BoundDeclaration, type BoundModuleRecord } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
-import { ancestorsOf } from "../../../decorators/metadata.ts";
 import type { RoleSchema } from "../../../decorators/schema.ts";
 import { clone, plainView } from "../../state/plainView.ts";
 
-/** Matches comments and literals, whose text is not code. */
-const NOT_CODE = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
-const NATIVE =
-  /(?<![.\w$])(?:await |async (?!(?:in|of|instanceof)\b)(?=[\w$*#["])|new Promise\b|(?:set(?:Timeout|Interval|Immediate)|queueMicrotask)\((?![^()]*\)\s*\{))/;
-/** Matches the functions that would misread the state; see runtime/state/plainView.ts. */
-const READS_INTERNALS =
-  /\b(?:structuredClone|(?:d|isD|notD)eep(?:Strict)?Equal|Object\.is(?:Frozen|Sealed|Extensible))\b/;
-const BOUND = /\b__async\d*\(|\.scope\.(?:Promise|set[A-Z]|queueMicrotask)/;
-
-interface Usage {
-  /** A construct that a loader would have replaced. */
-  readonly native: string | undefined;
-  readonly continues: boolean;
-}
-
-const usages = new WeakMap<RoleClass, Usage>();
-
 /**
- * Checks a class before it is constructed. Only its own text is visible here, so the schema names the declarations
- * that need the loader.
+ * Checks a class before it is constructed.
  *
- * @param continues What the routing table says, if the compiler has analysed the role.
- * @param schema Also covers a role that is not rewritten, and the timers that its helpers start during construction.
- * @returns whether the class may create continuations.
- * @throws Error when the class needs a loader and was loaded without one.
+ * @throws Error when the class, or a declaration that it uses, needs a loader and was loaded without one.
  */
-export function requireLoader(
-  role: string,
-  target: RoleClass,
-  continues: boolean | "unknown",
-  schema?: RoleSchema,
-): boolean {
+export function requireLoader(role: string, target: RoleClass, schema: RoleSchema | undefined): void {
   Object.assign(ambient, { plainView, clone });
-  const usage = usages.get(target) ?? usageOf(target);
-  usages.set(target, usage);
-  const isNeeded = continues === true || schema?.needsLoader === true;
-  const construct = usage.native ?? (isNeeded && ambient.isLoaded !== true ? "promises or timers" : undefined);
-  if (construct !== undefined) {
+  const { needsLoader = false, boundDeclarations = [] } = schema ?? {};
+  if (!needsLoader && boundDeclarations.length === 0) return;
+  if (ambient.isLoaded !== true) {
+    const construct =
+      boundDeclarations.length > 0 ? "promises or timers" : "promises, timers or functions such as structuredClone";
     throw new Error(
       `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +
         "node --import riven/register, or load it through the riven command, riven/transformer or riven/unplugin.",
     );
   }
-  requireBound(role, target, schema?.boundDeclarations ?? []);
-  return continues !== false || usage.continues;
-}
-
-function requireBound(role: string, target: RoleClass, declarations: readonly BoundDeclaration[]): void {
-  if (declarations.length === 0) return;
   const modules = ambient.boundModules ?? [];
-  const missed = declarations.find((declaration) => !modules.some((module) => declares(module, declaration)));
+  const missed = boundDeclarations.find((declaration) => !modules.some((module) => declares(module, declaration)));
   if (missed !== undefined) throw missedByLoader(role, describeDeclaration(missed));
   // The module of a component holds copies of the helpers that the author's module does not export.
   if (ambient.boundClasses?.has(target) !== true) throw missedByLoader(role, `the class ${target.name}`);
@@ -88,21 +55,8 @@ function describeDeclaration({ module, name = "code", package: itsPackage }: Bou
 
 function missedByLoader(role: string, declaration: string): Error {
   return new Error(
-    `${role} uses promises or timers in ${declaration}, which was loaded without Riven's loader. Let your bundler, ` +
+    `${role} uses promises or timers in ${declaration}, which was loaded without Riven's loader. Run riven build, and let your bundler, ` +
       "riven/transformer or Jest process that module too, before it is minified. In esbuild, no other plugin may " +
       "load it. A package in node_modules must list riven among its peerDependencies.",
   );
-}
-
-function usageOf(target: RoleClass): Usage {
-  const code = ancestorsOf(target)
-    .map(({ owner }) => (typeof owner === "function" ? Function.prototype.toString.call(owner) : ""))
-    .join("\n")
-    .replaceAll(NOT_CODE, '""');
-  // A class of a bound module may still call a local function that has the name of a timer.
-  const isBound = code.includes("$riven") || BOUND.test(code);
-  const native = isBound ? undefined : NATIVE.exec(code)?.[0].replace(/[ (]$/, "");
-  const isImport = native !== undefined && native.startsWith("set") && ambient.isLoaded === true;
-  const misreads = ambient.isLoaded === true ? undefined : READS_INTERNALS.exec(code)?.[0];
-  return { native: isImport ? undefined : (native ?? misreads), continues: isImport || BOUND.test(code) };
 }

@@ -82,5 +82,5 @@ it("reads inputs through the application's replacements, which call the original
 });
 
 it("is named when a role starts without it", () => {
-  expect(run("main.ts").stderr).toMatch(/Server uses async, but .* node --import riven\/register/);
+  expect(run("main.ts").stderr).toMatch(/Server uses promises, .* but .* node --import riven\/register/);
 });

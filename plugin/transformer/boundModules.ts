@@ -1,0 +1,54 @@
+/** Lists the modules to bind from the protocols' sources, because a module may be transformed before its build. */
+import { join, resolve } from "node:path";
+import { isCurrent, type Manifest } from "../../decorators/manifest.ts";
+import { readText } from "../diagnostics/sourceFiles.ts";
+import { findProtocol } from "../editor/index.ts";
+import { OUTPUT_FOLDER, seemsToDeclareRole } from "../internal.ts";
+import { findSources } from "../loader/findSources.ts";
+import { bindsAll, maySimulate, needsBinding, type ListedModules } from "../loader/listedModules.ts";
+import type { BuiltProtocols } from "./builtProtocols.ts";
+
+export class BoundModules {
+  /** By the path of `rewritten/`. */
+  readonly #manifests = new Map<string, Manifest>();
+  #listed: ListedModules | undefined;
+
+  constructor(private readonly protocols: BuiltProtocols) {}
+
+  /** The modules on whose imports the list depends. */
+  get inputs(): readonly string[] {
+    return this.#listed === "all" ? [] : (this.#listed ?? []);
+  }
+
+  has(file: string): boolean {
+    return needsBinding(file, (root) => {
+      const isStale = [...this.#manifests].some(([folder, manifest]) => !isCurrent(manifest, folder));
+      // A watcher may have seen a new protocol.
+      const isNew = this.#listed !== "all" && !this.inputs.includes(resolve(file)) && folderOfRoles(file) !== undefined;
+      if (this.#listed === undefined || isStale || isNew) this.#listed = this.#list(root);
+      return this.#listed;
+    });
+  }
+
+  #list(root: string): ListedModules {
+    this.#manifests.clear();
+    const sources = findSources(root);
+    if (sources.some((file) => maySimulate(readText(file) ?? "")) || bindsAll(root, this.#read(sources))) return "all";
+    return [...this.#manifests].flatMap(([folder, { inputs }]) =>
+      Object.keys(inputs).map((path) => resolve(folder, path)),
+    );
+  }
+
+  /** Is lazy, because a protocol without a current build must be compiled. */
+  *#read(sources: readonly string[]): Iterable<Manifest | undefined> {
+    for (const folder of new Set(sources.flatMap((file) => folderOfRoles(file) ?? []))) {
+      const manifest = this.protocols.manifestOf(folder);
+      if (manifest !== undefined) this.#manifests.set(join(folder, OUTPUT_FOLDER), manifest);
+      yield manifest;
+    }
+  }
+}
+
+function folderOfRoles(file: string): string | undefined {
+  return seemsToDeclareRole(readText(file) ?? "") ? findProtocol(file, new Map()) : undefined;
+}

@@ -138,25 +138,19 @@ class Embedded {
     void this.stop(false);
   }
 
+  /** Passes on each run of messages to one client as a batch. Most systems have only one. */
   #deliver(messages: readonly Message[]): void {
-    const batches = new Map<Connected, Message[]>();
-    // Most systems have one client, which need not be looked up again for each reply.
-    let address: DeployedInstance | undefined;
-    let connected: Connected | undefined;
-    let batch: Message[] = [];
-    for (const message of messages) {
-      if (message.destination !== address) {
-        address = message.destination;
-        connected = this.#clients.get(printLogical(address));
-        if (connected !== undefined) batches.set(connected, (batch = batches.get(connected) ?? []));
+    for (let start = 0, end = 0; start < messages.length; start = end) {
+      const { destination } = messages[start] as Message;
+      while (messages[end]?.destination === destination) end++;
+      const run = messages.slice(start, end);
+      const connected = this.#clients.get(printLogical(destination));
+      for (const message of run) {
+        if (connected === undefined) reportAbsentClient(message, this.#context.log);
+        else message.destination = connected.instance;
       }
-      if (connected === undefined) reportAbsentClient(message, this.#context.log);
-      else {
-        message.destination = connected.instance;
-        batch.push(message);
-      }
+      connected?.receive(new MessageList(run));
     }
-    for (const [{ receive }, own] of batches) receive(new MessageList(own));
   }
 
   #freeId(role: string): string {

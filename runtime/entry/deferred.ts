@@ -3,7 +3,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import type { Client } from "../client/clientTypes.ts";
 import type { NodeClass } from "../system/system.ts";
 import type { EmbeddedSystem, StartOptions } from "../embedded/embeddedSystem.ts";
-import type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
+import type { ClusterOptions, ThreadOptions } from "../threads/serviceOptions.ts";
 import type { RunningService } from "../client/serviceHandle.ts";
 import { CALLER_PARTS } from "../embedded/callerParts.ts";
 import { OnDemand } from "../embedded/onDemand.ts";
@@ -15,6 +15,7 @@ import { requireDataPath } from "./requireDataPath.ts";
 
 export const DEFERRED = {
   client: new OnDemand(() => import("../tcp/process/connect.ts")),
+  clusterService: new OnDemand(() => import("../threads/clusterService.ts")),
   server: new OnDemand(() => import("./server.ts")),
   thisThread: new OnDemand(() => import("../embedded/start.ts")),
   threads: new OnDemand(() => import("../threads/startThreads.ts")),
@@ -42,10 +43,10 @@ export async function service<R extends object, Arguments extends readonly unkno
   ...[options = {}]: OptionsOfService<Arguments>
 ): Promise<RunningService<R>> {
   if ("data" in options) requireDataPath(options.data);
-  const { startService, connectToService } = await DEFERRED.service.load();
   const target = role as unknown as NodeClass;
   const isRemote = "cluster" in options && (options.cluster as unknown) !== undefined;
-  return isRemote ? connectToService(target, options, connect) : startService(target, options as ThreadOptions);
+  if (isRemote) return (await DEFERRED.clusterService.load()).connectToService(target, options);
+  return (await DEFERRED.service.load()).startService(target, options as ThreadOptions);
 }
 
 /** Makes `args` required if the constructor has a required parameter. */

@@ -10,11 +10,13 @@ import * as ports from "../parts/async/ports.ts";
 import * as barriers from "../parts/coordination/barriers/clientBarriers.ts";
 import * as client from "../tcp/process/connect.ts";
 import * as server from "./server.ts";
+import * as clusterService from "../threads/clusterService.ts";
 import * as service from "../threads/service.ts";
 import * as threads from "../threads/startThreads.ts";
 import { DEFERRED } from "./deferred.ts";
 
 DEFERRED.client.module = client;
+DEFERRED.clusterService.module = clusterService;
 DEFERRED.server.module = server;
 DEFERRED.service.module = service;
 DEFERRED.thisThread.module = thisThread;

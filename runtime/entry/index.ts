@@ -9,7 +9,7 @@ export type { Answer, CallOptions, Client, Remote, SendOptions } from "../client
 export type { ClusterFile } from "../tcp/cluster/clusterFile.ts";
 export type { EmbeddedSystem, StartOptions } from "../embedded/embeddedSystem.ts";
 export { attachBuild, type BuiltServices } from "../embedded/attachBuild.ts";
-export type { ClusterOptions, ThreadOptions } from "../threads/service.ts";
+export type { ClusterOptions, ThreadOptions } from "../threads/serviceOptions.ts";
 export { stop, stopped, type RunningService } from "../client/serviceHandle.ts";
 export type { ConnectOptions } from "../tcp/process/connect.ts";
 export type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts";

@@ -19,7 +19,7 @@ import type { DeployedInstance } from "../wire/address.ts";
 import { digestsOfConstants } from "../state/constants/digests.ts";
 import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
-import { RemoteCauses } from "./causeTable.ts";
+import { RemoteCauses } from "./remoteCauses.ts";
 import { withRoutesOf } from "./selectService.ts";
 import { instancesOfWorker } from "./threadLinks.ts";
 import { ThreadTransport } from "./threadTransport.ts";

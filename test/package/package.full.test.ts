@@ -15,10 +15,8 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
-import { ALWAYS_LOADED, loadedFolders } from "../runtime/embedded/loadedFolders.ts";
 import { describeNightly, isNightly, itNightly, nightlyOnly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
@@ -107,23 +105,16 @@ test.each(["nodenext", ...nightlyOnly("node16")])(
   },
 );
 
-test("loads only the kernel for a simple protocol, and everything at once for require", () => {
-  const outfile = join(project, "listLoaded.js");
-  buildSync({
-    entryPoints: [join(root, "test/runtime/embedded/listLoaded.ts")],
-    outfile,
-    bundle: true,
-    packages: "external",
-    format: "esm",
-    target: "node20",
-    tsconfigRaw: {},
-    define: { "import.meta.url": '"bundle:"' },
-  });
-  const dist = join(project, "node_modules/riven/dist");
-  expect(loadedFolders(node(outfile), dist)).toEqual(ALWAYS_LOADED);
-  expect(loadedFolders(node("-e", `require("riven/runtime"); import("./listLoaded.js")`), dist)).toContain(
-    "runtime/tcp",
-  );
+test("loads a host or TCP only on demand, but at once for require", () => {
+  const listLoaded = `
+    const session = new (process.getBuiltinModule("node:inspector").Session)();
+    session.connect();
+    session.on("Debugger.scriptParsed", ({ params }) => console.log(params.url));
+    session.post("Debugger.enable");`;
+  const imported = node("--input-type=module", "-e", `await import("riven/runtime"); ${listLoaded}`);
+  expect(imported).toContain("runtime/entry/index.js");
+  expect(imported).not.toMatch(/runtime\/(host|parts|tcp|threads)\/|@opentelemetry/);
+  expect(node("-e", `require("riven/runtime"); ${listLoaded}`)).toContain("runtime/tcp/");
 });
 
 test("installs a riven command that prints its help", () => {

@@ -1,6 +1,7 @@
 import { CallerContext } from "../../../runtime/wire/asyncContext.ts";
 import type { Cause } from "../../../runtime/wire/cause.ts";
-import { CauseTable, RemoteCauses } from "../../../runtime/threads/causeTable.ts";
+import { CauseTable } from "../../../runtime/threads/causeTable.ts";
+import { RemoteCauses } from "../../../runtime/threads/remoteCauses.ts";
 
 it("uses a slot again only after its last holder has released it", () => {
   const table = new CauseTable();

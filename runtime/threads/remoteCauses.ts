@@ -1,0 +1,53 @@
+/** A worker's end of the table of causes; see causeTable.ts. */
+import type { Cause } from "../wire/cause.ts";
+import type { CauseSlots } from "../batches/numbering.ts";
+
+/** The slots as a worker sees them. */
+export class RemoteCauses implements CauseSlots {
+  readonly holders: Int32Array;
+  /** Releases the abandoned holds, such as that of a dropped message, or of a promise that never settles. */
+  readonly forgotten = new FinalizationRegistry<number>((slot) => Atomics.sub(this.holders, slot, 1));
+
+  constructor(memory: SharedArrayBuffer) {
+    this.holders = new Int32Array(memory);
+  }
+
+  toSlot(cause: Cause): number | undefined {
+    return cause instanceof SlotHold ? cause.take() : undefined;
+  }
+
+  fromSlot(slot: number): Cause {
+    return new SlotHold(this, slot);
+  }
+}
+
+class SlotHold implements Cause {
+  readonly #causes: RemoteCauses;
+  /** Undefined once the hold has ended, because the slot may then be that of another call. */
+  #slot: number | undefined;
+
+  constructor(causes: RemoteCauses, slot: number) {
+    this.#causes = causes;
+    this.#slot = slot;
+    causes.forgotten.register(this, slot, this);
+  }
+
+  hold(): Cause | undefined {
+    if (this.#slot === undefined) return undefined;
+    Atomics.add(this.#causes.holders, this.#slot, 1);
+    return new SlotHold(this.#causes, this.#slot);
+  }
+
+  release(): void {
+    const slot = this.take();
+    if (slot !== undefined) Atomics.sub(this.#causes.holders, slot, 1);
+  }
+
+  /** Ends this object's part, and leaves the count to the caller. */
+  take(): number | undefined {
+    const slot = this.#slot;
+    this.#slot = undefined;
+    this.#causes.forgotten.unregister(this);
+    return slot;
+  }
+}

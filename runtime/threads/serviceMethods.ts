@@ -1,0 +1,48 @@
+/** Presents a class that has `@Service` as a system with one node and one client, wherever it runs. */
+import { describeHandlers, describeRole } from "../../decorators/markers.ts";
+import { ancestorsOf } from "../../decorators/metadata.ts";
+import { SERVICE_CLIENT } from "../../decorators/conventions.ts";
+import { NotSent } from "../client/client.ts";
+import type { Client } from "../client/clientTypes.ts";
+import type { NodeClass, RewrittenSystem } from "../system/system.ts";
+import { passiveDriver } from "../system/passiveDrivers.ts";
+import type { BuiltServices } from "../embedded/attachBuild.ts";
+
+export const APPLICATION = passiveDriver(SERVICE_CLIENT, []);
+
+export function nameOfService(role: NodeClass): string {
+  const description = describeRole(role);
+  if (description?.isService === true) return description.name;
+  const help = description === undefined ? "Put @Service() on the class." : "Run a @Role() with start().";
+  throw new TypeError(`${role.name} is not a service. ${help}`);
+}
+
+/** This thread constructs no partition, so each class can stand for its own components. A cluster compares the types itself. */
+export function asRewrite(built: BuiltServices): RewrittenSystem {
+  const components = (built.roles as readonly NodeClass[]).map(
+    (role) => [nameOfService(role), { main: role }] as const,
+  );
+  return { ...built, components: Object.fromEntries(components), sources: undefined };
+}
+
+type Methods = { readonly [method: string]: (...values: readonly unknown[]) => Promise<unknown> };
+
+/** @param deadline That of the methods whose `@Ask` sets none. */
+export function methodsOf(role: NodeClass, client: Client<object>, deadline: number | undefined): Methods {
+  const [node = ""] = client.nodes(role);
+  const withOwnDeadline = client.at(role, node) as Methods;
+  const withDefault = client.at(role, node, { deadline }) as Methods;
+  const triggers = describeHandlers(role);
+  const names = ancestorsOf(role).flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype));
+  const methods = names
+    .filter((name) => name !== "then" && !(name in Object.prototype))
+    .map((name) => {
+      const trigger = triggers.get(name);
+      // Types cannot see decorators, so they offer every public method.
+      const refuse = (): Promise<never> =>
+        Promise.reject(new NotSent(`${name} was not sent: put @Ask() on that method of ${role.name}.`));
+      if (trigger?.kind !== "message") return [name, refuse] as const;
+      return [name, (trigger.isDeadlineSet === true ? withOwnDeadline : withDefault)[name] ?? refuse] as const;
+    });
+  return Object.fromEntries(methods);
+}

@@ -1,0 +1,29 @@
+/** Bounds the lines of Riven, with comments, that the calling thread of a volatile service loads. */
+import { readFileSync } from "node:fs";
+import { buildSync } from "esbuild";
+
+/** Lists the source files that some modules load at once. `import()` is left to the systems that need it. */
+function loadedBy(...entryPoints: string[]): readonly string[] {
+  const options = { bundle: true, packages: "external", platform: "node", format: "esm", treeShaking: false } as const;
+  const { inputs } = buildSync({ ...options, entryPoints, outdir: "unused", write: false, metafile: true }).metafile;
+  const loaded = new Set(entryPoints);
+  for (const file of loaded)
+    for (const { path, kind } of inputs[file]?.imports ?? []) if (kind === "import-statement") loaded.add(path);
+  return [...loaded];
+}
+
+const loaded = loadedBy("decorators/index.ts", "runtime/entry/index.ts", "runtime/threads/service.ts");
+const files = loaded.filter((path) => /^(decorators|runtime)\//.test(path));
+
+test("the caller of a volatile service holds a bounded number of lines", () => {
+  const lines = files.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
+  expect(files).toContain("runtime/client/client.ts");
+  expect(lines).toBeLessThanOrEqual(15_000);
+});
+
+test("it loads no host, optional part or TCP, and no OpenTelemetry", () => {
+  const helpers = /\/(availableCores|exportConditions|temporaryDirectory)\.ts$/;
+  expect(files.filter((file) => /^runtime\/(host|parts|tcp)\//.test(file) && !helpers.test(file))).toEqual([]);
+  const packages = loaded.filter((path) => !files.includes(path) && !path.startsWith("node:"));
+  expect(packages).toEqual(["reflect-metadata/no-conflict"]);
+});

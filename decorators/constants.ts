@@ -1,4 +1,4 @@
-/** The terms on which the compiler, the loader and the runtime agree in order to freeze a protocol's constants. */
+/** The terms on which the compiler, the loader and the runtime agree in order to guard a protocol's constants. */
 import { mutatorsOf } from "./collections.ts";
 
 /** In the path of a part of a constant, it stands for every property, element and entry. */
@@ -58,5 +58,4 @@ export interface LoadedModules {
   readonly refusals: WeakMap<object, () => never>;
   /** For a top-level class, the prototypes of the error classes that had loaded by the end of its module, by name. */
   readonly errors: WeakMap<object, ReadonlyMap<string, object>>;
-  contentOf(object: object): Content;
 }

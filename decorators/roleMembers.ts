@@ -2,9 +2,9 @@
  * Records the members that a role's classes have when the role has been defined. A rewritten system compares them before
  * it starts; see runtime/state/constants/roleParts.ts. This needs no loader.
  */
-import { ambient, HIDDEN } from "./ambient.ts";
+import { ambient } from "./ambient.ts";
 import type { RoleClass } from "./binding.ts";
-import type { Content } from "./constants.ts";
+import { contentOf } from "./content.ts";
 import { ancestorsOf, type Ancestor } from "./metadata.ts";
 
 /** Lists a class and its prototype, with their names in the source. */
@@ -23,20 +23,5 @@ export function memberHoldersOf({
 export function recordMembers(role: RoleClass): void {
   const recorded = (ambient.roleMembers ??= new WeakMap());
   for (const { holder } of ancestorsOf(role).flatMap(memberHoldersOf))
-    if (!recorded.has(holder)) recorded.set(holder, ambient.modules?.loaded.get(holder) ?? membersOf(holder));
-}
-
-/** Copies the members of a class, a prototype or a record without running a getter. */
-export function membersOf(holder: object, keys: readonly PropertyKey[] = Object.getOwnPropertyNames(holder)): Content {
-  const describe = (key: PropertyKey): TypedPropertyDescriptor<unknown> | undefined =>
-    Object.getOwnPropertyDescriptor(holder, key);
-  const properties = keys
-    .map((key) => ({ name: String(key), ...describe(key) }))
-    .filter(({ name }) => !name.startsWith(HIDDEN));
-  const paired = properties.filter(({ get, set }) => get !== undefined && set !== undefined);
-  return {
-    names: [...properties, ...paired].map(({ name }) => name),
-    values: [...properties.map(({ get, set, value }) => get ?? set ?? value), ...paired.map(({ set }) => set)],
-    prototype: Object.getPrototypeOf(holder),
-  };
+    if (!recorded.has(holder)) recorded.set(holder, ambient.modules?.loaded.get(holder) ?? contentOf(holder));
 }

@@ -133,11 +133,11 @@ export interface RewrittenSystem {
   readonly components: { readonly [role: string]: { readonly [component: string]: NodeClass } };
   /** The classes for which the rewrite is proven. A system with any other role does not start. */
   readonly roles?: readonly RoleClass[];
-  /** Those of {@link roles} on whose methods no proof relies. A process freezes the methods of the others. */
+  /** Those of {@link roles} on whose methods no proof relies. A process compares the methods of the others. */
   readonly unfrozenRoles?: readonly RoleClass[];
-  /** The services that extend a class from outside the project, which is `depth` classes above them and is not frozen. */
+  /** The services that extend a class from outside the project, which is `depth` classes above them and is not compared. */
   readonly foreignBases?: readonly { readonly role: RoleClass; readonly depth: number }[];
-  /** The constants and classes on which the rewrite relies. A process freezes them before it runs a role. */
+  /** The constants and classes on which the rewrite relies. They must not change. */
   readonly constants?: readonly ModuleConstant[] | undefined;
   /** The exported error classes, by name, for a program that runs without the loader, which would find them. */
   readonly errors?: { readonly [name: string]: { readonly prototype: object } };

@@ -2,7 +2,7 @@
  * Finds the module state of a service that only computes ahead. Its code need not be analysed, but it runs on another thread
  * than the application, which has its own copy of every module:
  *
- *     export const BANNED = new Set<string>();   // frozen and compared, so the application's `BANNED.add(id)` throws
+ *     export const BANNED = new Set<string>();   // compared, so the application's `BANNED.add(id)` stops the service
  *     export const INDEX = new MiniSearch(…);    // refused, because no freeze stops `INDEX.add(doc)`
  *     const ENCODER = new TextEncoder();         // accepted, because only the service's class names it
  */

@@ -1,9 +1,6 @@
 /** Implements `LoadedModules` of decorators/constants.ts, for the calls that ../binding/recordConstants.ts adds. */
-import { HIDDEN } from "../../../decorators/ambient.ts";
-import type { Content, LoadedModules, ModuleScope } from "../../../decorators/constants.ts";
-
-/** Absent in a browser, where nothing is recorded. */
-const types = (globalThis as { process?: Partial<NodeJS.Process> }).process?.getBuiltinModule?.("node:util").types;
+import type { LoadedModules, ModuleScope } from "../../../decorators/constants.ts";
+import { contentOf, types } from "../../../decorators/content.ts";
 
 const modules: LoadedModules = {
   defined: new WeakMap(),
@@ -11,40 +8,12 @@ const modules: LoadedModules = {
   scopes: new WeakMap(),
   refusals: new WeakMap(),
   errors: new WeakMap(),
-  contentOf,
 };
 const { defined, loaded, scopes, refusals, errors } = modules;
 const boundClasses = new WeakSet<object>();
 
 function isObject(value: unknown): value is object {
   return Object(value) === value;
-}
-
-function itemsOf(object: object): readonly unknown[] | undefined {
-  if (Array.isArray(object)) return Object.values<unknown>(object).concat(object.length);
-  if (types?.isMap(object)) return [...Map.prototype.entries.call(object)].flat() as unknown[];
-  if (types?.isSet(object)) return [...Set.prototype.values.call(object)] as unknown[];
-  return types?.isDate(object) ? [Date.prototype.getTime.call(object)] : undefined;
-}
-
-function propertyOf(object: object, name: string): { get?: unknown; set?: unknown; value?: unknown } {
-  return Object.getOwnPropertyDescriptor(object, name) ?? {};
-}
-
-function valueAt(object: object, name: string): unknown {
-  const { get, set, value } = propertyOf(object, name);
-  return get ?? set ?? value;
-}
-
-function contentOf(object: object): Content {
-  const items = itemsOf(object);
-  if (items !== undefined) return { names: [], values: items, prototype: null };
-  const isContent = (name: string): boolean =>
-    !name.startsWith(HIDDEN) && (name !== "stack" || !types?.isNativeError(object));
-  const names = Object.getOwnPropertyNames(object).filter(isContent);
-  const paired = names.filter((name) => propertyOf(object, name).get && propertyOf(object, name).set);
-  const values = [...names.map((name) => valueAt(object, name)), ...paired.map((name) => propertyOf(object, name).set)];
-  return { names: [...names, ...paired], values, prototype: Reflect.getPrototypeOf(object) };
 }
 
 /** The walk stops at the instances of packages, which may reach the whole heap. */
@@ -54,7 +23,8 @@ function isRecordable(value: object): boolean {
   if (types?.isMap(value) || types?.isSet(value) || types?.isDate(value)) return true;
   const prototype = Reflect.getPrototypeOf(value);
   if (prototype === null || Reflect.getPrototypeOf(prototype) === null || defined.has(prototype)) return true;
-  return loaded.has((valueAt(value, "constructor") ?? valueAt(prototype, "constructor")) as object);
+  const classOf = (owner: object): unknown => Object.getOwnPropertyDescriptor(owner, "constructor")?.value;
+  return loaded.has((classOf(value) ?? classOf(prototype)) as object);
 }
 
 let latestErrors: ReadonlyMap<string, object> = new Map();

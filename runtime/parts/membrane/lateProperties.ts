@@ -55,7 +55,7 @@ function lateFieldPrototype(prototype: object): object {
   });
   const methods = Object.create(fallback) as object;
   for (const inherited of chainOf(prototype).reverse()) {
-    // The members of a frozen class cannot be redefined, but an override must replace the copy.
+    // A member may not be configurable, but an override must replace the copy.
     for (const name of Reflect.ownKeys(inherited))
       Object.defineProperty(methods, name, { ...Object.getOwnPropertyDescriptor(inherited, name), configurable: true });
   }

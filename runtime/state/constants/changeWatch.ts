@@ -6,9 +6,11 @@
  * all parts exactly.
  */
 import { performance } from "node:perf_hooks";
+import { ENTRIES } from "../../../decorators/ambient.ts";
 import type { Content } from "../../../decorators/constants.ts";
+import { contentOf } from "../../../decorators/content.ts";
 import { compileComparison } from "./comparison.ts";
-import { contentOf, findChange, isCode, KEEP_CONSTANT, KEEP_METHOD, type Part } from "./content.ts";
+import { findChange, isCode, KEEP_CONSTANT, KEEP_METHOD, type Part } from "./part.ts";
 
 /** The most values that each look compares: in one part that is not a class, and in all of those. */
 const SMALL_PART = 32;
@@ -43,7 +45,7 @@ export class ChangeWatch {
     const change = describeChange(parts.flatMap((part) => originals.get(part.object) ?? []));
     if (change !== undefined) throw change;
     let room = SMALL_PARTS;
-    this.#parts = parts.map((part) => ({ ...part, content: contentOf(part.object) }));
+    this.#parts = parts.map((part) => ({ ...part, content: copyOf(part.object) }));
     this.#small = this.#parts.filter(
       ({ object, content: { values } }) =>
         isCode(object) || (values.length <= SMALL_PART && (room -= values.length + 1) >= 0),
@@ -84,9 +86,14 @@ export class ChangeWatch {
   }
 }
 
+/** Includes the members that have symbols, and the entries of an instance of a subclass of Map or Set. */
+function copyOf(object: object): Content {
+  return contentOf((Object.getOwnPropertyDescriptor(object, ENTRIES)?.value ?? object) as object, Reflect.ownKeys);
+}
+
 function describeChange(parts: readonly Watched[]): Error | undefined {
   for (const { object, content, onlyMethods, nameOf } of parts) {
-    const path = findChange(content, contentOf(object), onlyMethods);
+    const path = findChange(content, copyOf(object), onlyMethods);
     if (path === undefined) continue;
     const help = isCode(object) ? KEEP_METHOD : `Change a deep copy instead. ${KEEP_CONSTANT}`;
     return new Error(`${nameOf(path)} has changed since the start, but the rewrite relies on it. ${help}`);

@@ -9,8 +9,9 @@
 import { types } from "node:util";
 import { ambient } from "../../../decorators/ambient.ts";
 import type { Content, LoadedModules } from "../../../decorators/constants.ts";
+import { contentOf } from "../../../decorators/content.ts";
 import { VIEWED } from "../../wire/codec/plainData.ts";
-import { contentOf, findChange, KEEP_CONSTANT, type Part } from "./content.ts";
+import { findChange, KEEP_CONSTANT, type Part } from "./part.ts";
 import { findConstant, hasIdentity, mayChange, nameIn, type ModuleConstant } from "./moduleConstant.ts";
 
 /** @throws Error when the constant has changed since its module loaded, or was loaded without Riven's loader. */
@@ -25,7 +26,10 @@ export function partsOfConstant(constant: ModuleConstant): readonly Part[] {
  * Finds a constant in a thread that runs no handler, and needs no loader for one that is exported. The comparison with
  * the workers' copies then shows whether it has changed before.
  */
-export function findCallersCopy(constant: ModuleConstant): { readonly value: unknown; readonly parts: readonly Part[] } {
+export function findCallersCopy(constant: ModuleConstant): {
+  readonly value: unknown;
+  readonly parts: readonly Part[];
+} {
   const isBound = hasIdentity(constant.value) && ambient.modules?.scopes.has(constant.value) === true;
   if (isBound || constant.beside !== undefined)
     return { value: findConstant(constant).value, parts: partsOfConstant(constant) };
@@ -67,7 +71,7 @@ function walk(
 
 function requireUnchanged(part: Part, loaded: Content, isAsWritten: boolean, modules: LoadedModules): void {
   const { object, onlyMethods, nameOf } = part;
-  const now = modules.contentOf(object);
+  const now = contentOf(object);
   const late = findChange(loaded, now, onlyMethods);
   if (late !== undefined) {
     throw new Error(

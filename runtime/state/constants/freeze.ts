@@ -5,7 +5,7 @@
 import { types } from "node:util";
 import { ambient } from "../../../decorators/ambient.ts";
 import { MUTATORS } from "../../../decorators/constants.ts";
-import { isCode, KEEP_CONSTANT, type Part } from "./content.ts";
+import { isCode, KEEP_CONSTANT, type Part } from "./part.ts";
 
 export function freeze({ object, onlyMethods, nameOf }: Part): void {
   const refuse = (): never => {

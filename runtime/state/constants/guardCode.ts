@@ -3,7 +3,7 @@ import { markConstant } from "../fixedObjects.ts";
 import { threadOwner } from "../owner.ts";
 import { ChangeWatch } from "./changeWatch.ts";
 import { partsOfConstant } from "./constantParts.ts";
-import { isCode } from "./content.ts";
+import { isCode } from "./part.ts";
 import { freeze } from "./freeze.ts";
 import { requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
 import { partsOfRole, type FrozenRole } from "./roleParts.ts";

@@ -11,8 +11,9 @@ import { EventEmitter } from "node:events";
 import { ambient } from "../../../decorators/ambient.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { ancestorsOf, type Ancestor } from "../../../decorators/metadata.ts";
-import { memberHoldersOf, membersOf } from "../../../decorators/roleMembers.ts";
-import { findChange, KEEP_METHOD, type Part } from "./content.ts";
+import { memberHoldersOf } from "../../../decorators/roleMembers.ts";
+import { findChange, KEEP_METHOD, type Part } from "./part.ts";
+import { contentOf } from "../../../decorators/content.ts";
 
 const ORDER = "If the class has other decorators, put @Role() or @Service() above them.";
 
@@ -55,8 +56,9 @@ function isBuiltIn({ owner }: Ancestor): boolean {
 
 function requireUnchanged({ object, onlyMethods, nameOf }: Part): void {
   const defined = ambient.roleMembers?.get(object);
-  if (defined === undefined) throw new Error(`${nameOf([])} is not the class that Riven's decorator has marked. ${ORDER}`);
-  const change = findChange(defined, membersOf(object), onlyMethods);
+  if (defined === undefined)
+    throw new Error(`${nameOf([])} is not the class that Riven's decorator has marked. ${ORDER}`);
+  const change = findChange(defined, contentOf(object), onlyMethods);
   if (change === undefined) return;
   throw new Error(
     `${nameOf(change)} has changed since its class was defined, but the rewrite relies on it. ${KEEP_METHOD} ${ORDER}`,
@@ -71,7 +73,7 @@ function requireAsDeclared({ owner, prototype }: Ancestor): void {
   if (ambient.boundClasses?.has(owner) === true) return;
   const sourceOf = (code: unknown): string => Function.prototype.toString.call(code);
   const declaration = sourceOf(owner);
-  for (const { names, values } of [membersOf(owner), membersOf(prototype)]) {
+  for (const { names, values } of [contentOf(owner), contentOf(prototype)]) {
     const foreign = values.findIndex(
       (member) => typeof member === "function" && !declaration.includes(sourceOf(member)),
     );

@@ -1,10 +1,8 @@
-/** Copies the content of a class or of a part of a constant, and names the difference between two such copies. */
-import { types } from "node:util";
-import { ENTRIES } from "../../../decorators/ambient.ts";
+/** Names the difference between two copies of a class, or of a part of a constant. */
 import type { Content } from "../../../decorators/constants.ts";
-import { membersOf } from "../../../decorators/roleMembers.ts";
 
-export const KEEP_CONSTANT = "Pass a setting to the role's constructor, and keep data that changes in a field of the role.";
+export const KEEP_CONSTANT =
+  "Pass a setting to the role's constructor, and keep data that changes in a field of the role.";
 export const KEEP_METHOD = "Declare the member in the class, or pass a function to the role's constructor.";
 
 /** An object on which a rewrite relies. */
@@ -20,19 +18,6 @@ export interface Part {
 export function isCode(object: object): boolean {
   const owner: unknown = Object.getOwnPropertyDescriptor(object, "constructor")?.value;
   return typeof object === "function" || (typeof owner === "function" && owner.prototype === object);
-}
-
-export function contentOf(object: object): Content {
-  const items = itemsOf((Object.getOwnPropertyDescriptor(object, ENTRIES)?.value ?? object) as object);
-  if (items !== undefined) return { names: [], values: items, prototype: null };
-  return membersOf(object, Reflect.ownKeys(object));
-}
-
-function itemsOf(object: object): readonly unknown[] | undefined {
-  if (Array.isArray(object)) return [...Object.values<unknown>(object), object.length];
-  if (types.isMap(object)) return [...object].flat();
-  if (types.isSet(object)) return [...object];
-  return types.isDate(object) ? [object.getTime()] : undefined;
 }
 
 /** Returns the name of a property that differs, no name for any other difference, or undefined. */

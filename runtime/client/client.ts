@@ -29,19 +29,7 @@ import { PendingCall, type Completion } from "./pendingCall.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
 import { targetOf } from "../system/targets.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
-
-/**
- * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
- * destination was unreachable or overloaded until the deadline.
- *
- * @example
- * client.call(Server, "server-1", "increment", payload, options).catch((error) => {
- *   if (error instanceof NotSent) response.writeHead(503).end();
- * });
- */
-export class NotSent extends Error {
-  override readonly name = "NotSent";
-}
+import { NotSent } from "./notSent.ts";
 
 /** The runtime of a client, and what its owner knows about the servers. */
 export interface Carrier {

@@ -4,7 +4,7 @@
  * @module riven/runtime
  */
 export type { ProtocolSchema } from "../../decorators/schema.ts";
-export { NotSent } from "../client/client.ts";
+export { NotSent } from "../client/notSent.ts";
 export type { Answer, CallOptions, Client, Remote, SendOptions } from "../client/clientTypes.ts";
 export type { ClusterFile } from "../tcp/cluster/clusterFile.ts";
 export type { EmbeddedSystem, StartOptions } from "../embedded/embeddedSystem.ts";

@@ -2,7 +2,7 @@
 import { describeHandlers, describeRole } from "../../decorators/markers.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { SERVICE_CLIENT } from "../../decorators/conventions.ts";
-import { NotSent } from "../client/client.ts";
+import { NotSent } from "../client/notSent.ts";
 import type { Client } from "../client/clientTypes.ts";
 import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import { passiveDriver } from "../system/passiveDrivers.ts";

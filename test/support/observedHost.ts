@@ -15,6 +15,8 @@ interface Observation {
 }
 
 export interface HostOptions extends Omit<ComponentHostOptions, "parts">, Observation {
+  /** Gives a server only these parts. */
+  readonly linked?: readonly string[] | undefined;
   readonly comparesRoutingKeys?: boolean | undefined;
 }
 
@@ -23,10 +25,13 @@ export function createHost(options: HostOptions): ComponentHost {
   const isExternal = deployment.roles.get(instance.role)?.external === true;
   const wrap = (object: object, own: MembraneOptions): StateMembrane =>
     createMembrane(object, { ...own, observer, tracksAll });
-  const parts = {
+  const all = {
     ...observedParts(isExternal ? undefined : observer),
     membrane: { ...ALL_PARTS.membrane, createMembrane: wrap },
   };
+  const isLinked = ([name]: readonly [string, unknown]): boolean =>
+    isExternal || options.linked?.includes(name) !== false;
+  const parts = Object.fromEntries(Object.entries(all).filter(isLinked));
   const Ownership = comparesRoutingKeys === true ? ExactOwnership : undefined;
   return new ComponentHost({ ...options, parts, Ownership });
 }

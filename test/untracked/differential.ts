@@ -1,7 +1,12 @@
-/** Runs a protocol with untracked instances and with all state tracked, and compares the two executions. */
+/**
+ * Compares two executions of a protocol. One has untracked instances, and only the parts of the runtime that a linked
+ * program would. The other has all parts, and tracks all state.
+ */
 import * as testing from "riven/testing";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { openInMemory } from "../support/openInMemory.ts";
+import { listParts } from "../../plugin/emit/listParts.ts";
+import { ProgramSources } from "../../plugin/emit/source/sources.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { REFUSING_TRAPS, TrackedRecord } from "../../runtime/parts/membrane/trackedRecord.ts";
 import type { RawRecord } from "../../runtime/state/properties.ts";
@@ -20,6 +25,7 @@ type Texts = { readonly [path: string]: string };
 
 export interface Subject {
   readonly sources: Texts;
+  readonly parts?: readonly string[] | undefined;
   readonly deployments: (modules: ModulesInMemory) => readonly Deployment[];
   readonly run: (world: World, deployment: Deployment) => void;
 }
@@ -39,7 +45,10 @@ export function protocolSubject(files: Texts, steps: number): Subject {
   // Some refused plans cannot even be forced.
   const isUnwritten = result.files.length === 0 && result.diagnostics.some(({ severity }) => severity === "error");
   const isRewritten = result.plans.length > 0 && !isUnwritten;
+  const { protocol, rewrite, schema } = result;
   return {
+    parts:
+      isRewritten && rewrite !== undefined ? listParts(protocol, rewrite, schema, new ProgramSources(open)) : undefined,
     sources: { ...files, ...(Object.fromEntries(emitted) as Texts) },
     deployments: (modules) => {
       const system = { ...(modules.loadDefault("run.ts") as SystemDefinition), schema: result.schema };
@@ -85,7 +94,7 @@ export function compare(subject: Subject, seeds: readonly number[]): Comparison 
     const copies = load();
     for (const [index, deployment] of load().entries()) {
       const copy = copies[index] ?? deployment;
-      const untracked = new World(deployment, false, seed);
+      const untracked = new World(deployment, false, seed, subject.parts);
       const tracked = new World(copy, true, seed);
       // Both run from one line, because a payload may hold a stack trace.
       for (const world of [untracked, tracked]) execute(subject, world);

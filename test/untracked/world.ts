@@ -41,6 +41,7 @@ export class World {
     readonly deployment: Deployment,
     private readonly tracksAll: boolean,
     seed: number,
+    private readonly linked?: readonly string[],
   ) {
     this.#random = new Random(seed);
   }
@@ -135,6 +136,7 @@ export class World {
       incarnation: this.#incarnation,
       inputs: seededInputs(instance.number, () => this.trace.length),
       tracksAll: this.tracksAll,
+      linked: this.linked,
       emit: (messages) => {
         this.#inFlight.push(...messages);
         for (const { handler, destination, payload } of messages)

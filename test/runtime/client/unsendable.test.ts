@@ -3,7 +3,7 @@ import * as transformer from "class-transformer";
 import * as validator from "class-validator";
 import { ts } from "ts-morph";
 import { instances, system, type NodeClass, type RewrittenSystem } from "../../../runtime/index.ts";
-import { NotSent } from "../../../runtime/client/client.ts";
+import { NotSent } from "../../../runtime/client/notSent.ts";
 import { ModulesInMemory } from "../../fuzz/inMemory.ts";
 import { checkFixture } from "../../support/fixtures.ts";
 import { start } from "../../support/start.ts";

@@ -1,5 +1,6 @@
 import fc from "fast-check";
-import { ApplicationClient, NotSent } from "../../../../../runtime/client/client.ts";
+import { ApplicationClient } from "../../../../../runtime/client/client.ts";
+import { NotSent } from "../../../../../runtime/client/notSent.ts";
 import type { Client } from "../../../../../runtime/client/clientTypes.ts";
 import { nextTurn } from "../../../../../runtime/wire/asyncContext.ts";
 import { ClientRuntime } from "../../../../../runtime/client/clientRuntime.ts";

@@ -1,0 +1,47 @@
+/** Bounds the source lines of Riven that each kind of program evaluates. A file counts whole, with its comments. */
+import { readFileSync } from "node:fs";
+import { relative, resolve } from "node:path";
+import { createBundle } from "../../../plugin/link/linkServer.ts";
+import { linkWorker } from "../../../plugin/link/linkWorker.ts";
+
+async function modulesOfWorker(service: string): Promise<readonly string[]> {
+  const built = { roles: [resolve(service)], rewritten: resolve(service, "../rewritten/index.ts") };
+  return (await linkWorker(built, { outfile: resolve("worker.mjs") })).rivenModules;
+}
+
+async function modulesOfServer(folder: string): Promise<readonly string[]> {
+  const built = { modulePath: resolve(folder, "run.ts"), rewrittenPath: resolve(folder, "rewritten/index.ts") };
+  return (await createBundle({ ...built, schema: undefined, tsconfig: undefined })).rivenModules;
+}
+
+const PROGRAMS = [
+  {
+    program: "a volatile service's worker",
+    link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
+    bound: 1,
+    without: /^runtime\/(parts|tcp|client)\/|findMismatch|^(tools|plugin)\//,
+  },
+  {
+    program: "a durable service's worker",
+    link: () => modulesOfWorker("samples/wiki/wiki.ts"),
+    bound: 1,
+    without: /^runtime\/(parts\/(coordination|timers)|tcp|client)\/|^(tools|plugin)\//,
+  },
+  {
+    program: "a server of voting",
+    link: () => modulesOfServer("samples/voting"),
+    bound: 1,
+    without:
+      /^runtime\/(parts\/(?!durable)|threads|client\/client\.|tcp\/relay)|^tools\/cluster\/repartition|^plugin\//,
+  },
+];
+
+it.each(PROGRAMS)("keeps $program within $bound lines, as the README says", async ({ link, bound, without }) => {
+  const modules = await link();
+  const paths = modules.map((module) => relative(".", module).replaceAll("\\", "/"));
+  expect(paths).toContain("runtime/host/activations.ts");
+  expect(paths.filter((path) => without.test(path))).toEqual([]);
+  const lines = modules.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
+  expect(lines).toBeLessThanOrEqual(bound);
+  expect(readFileSync("README.md", "utf8")).toContain(bound.toLocaleString("en-US"));
+});

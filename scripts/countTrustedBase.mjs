@@ -1,4 +1,4 @@
-/** Rewrites the table of the trusted base in ARCHITECTURE.md, and the size of the kernel in README.md, with the current line counts. */
+/** Rewrites the table of the trusted base in ARCHITECTURE.md with the current line counts. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -39,6 +39,3 @@ writeFileSync(
   "ARCHITECTURE.md",
   text.replace(/(<!-- trusted-base -->\n)[^]*?(<!-- \/trusted-base -->)/, `$1\n${table}\n\n$2`),
 );
-const sizes = `a kernel of ${printLines(["runtime/kernel"])} lines, in a runtime of ${printLines(["runtime"])}`;
-const readme = readFileSync("README.md", "utf8");
-writeFileSync("README.md", readme.replace(/a kernel of [\d,]+ lines, in a runtime of [\d,]*\d/, sizes));

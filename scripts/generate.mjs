@@ -12,7 +12,7 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
     about: "the seeds that expose forced plans; searches for new fixtures, and those that match --only <pattern>",
     command: tsx("test/verdicts/writeSeeds.ts"),
   },
-  "trusted-base": { about: "the sizes in ARCHITECTURE.md and README.md", command: ["scripts/countTrustedBase.mjs"] },
+  "trusted-base": { about: "the sizes in ARCHITECTURE.md", command: ["scripts/countTrustedBase.mjs"] },
   release: {
     about: "the package, the extension and the notes of a release; takes --tag <vX.Y.Z> and --out <folder>",
     command: tsx("scripts/release/pack.ts"),

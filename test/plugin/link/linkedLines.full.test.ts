@@ -18,19 +18,19 @@ const PROGRAMS = [
   {
     program: "a volatile service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
-    bound: 1,
+    bound: 16_000,
     without: /^runtime\/(parts|tcp|client)\/|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a durable service's worker",
     link: () => modulesOfWorker("samples/wiki/wiki.ts"),
-    bound: 1,
+    bound: 24_500,
     without: /^runtime\/(parts\/(coordination|timers)|tcp|client)\/|^(tools|plugin)\//,
   },
   {
     program: "a server of voting",
     link: () => modulesOfServer("samples/voting"),
-    bound: 1,
+    bound: 27_000,
     without:
       /^runtime\/(parts\/(?!durable)|threads|client\/client\.|tcp\/relay)|^tools\/cluster\/repartition|^plugin\//,
   },

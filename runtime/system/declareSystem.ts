@@ -130,3 +130,6 @@ function findProblemInIds(role: string, ids: readonly string[]): string | undefi
   const repeated = ids.find((id, index) => ids.indexOf(id) !== index);
   return repeated === undefined ? undefined : `${role} has two nodes called ${JSON.stringify(repeated)}.`;
 }
+
+/** Every `Ref` has an `id`, and a `then` method would make it thenable. */
+const RESERVED_HANDLERS: ReadonlySet<string> = new Set(["id", "then"]);

@@ -147,6 +147,3 @@ export interface RewrittenSystem {
   /** The rewrite starts only if these are unchanged. A bundler that has checked them removes the property. */
   readonly sources?: BuiltSources | undefined;
 }
-
-/** Every `Ref` has an `id`, and a `then` method would make it thenable. */
-export const RESERVED_HANDLERS: ReadonlySet<string> = new Set(["id", "then"]);

@@ -9,13 +9,7 @@
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeRole } from "../../decorators/markers.ts";
 import { issuesOperations, roleOf, triggersOf } from "../wire/routing/roleHandlers.ts";
-import {
-  type NodeClass,
-  type RoleInstances,
-  type ExternalClients,
-  type SystemDefinition,
-  RESERVED_HANDLERS,
-} from "./system.ts";
+import type { NodeClass, RoleInstances, ExternalClients, SystemDefinition } from "./system.ts";
 import { externalClientsOf, externalIds, defaultIds } from "./systemNodes.ts";
 import { howToAddClients } from "./passiveDrivers.ts";
 

@@ -10,8 +10,8 @@ type Sources = Pick<Fixture, "name" | "files">;
 
 interface LoadedProtocol {
   readonly modules: ModulesInMemory;
-  /** Does to the constants and the roles what the start of the rewritten system does. Returns the check of a turn. */
-  readonly start: (owner?: ThreadOwner) => () => void;
+  /** Does to the constants and the roles what the start of the rewritten system does. Returns a function that acts, and then checks as a turn does. */
+  readonly start: (owner?: ThreadOwner) => (act?: () => unknown) => void;
 }
 
 export function loadProtocol(
@@ -24,7 +24,8 @@ export function loadProtocol(
   const start: LoadedProtocol["start"] = (owner = "process") => {
     const rewritten = modules.loadDefault("rewritten/index.ts") as RewrittenSystem;
     const watch = guardCode({ constants: rewritten.constants ?? [], frozenRoles: rolesToFreeze(rewritten) }, owner);
-    return () => {
+    return (act) => {
+      act?.();
       const change = watch?.look();
       if (change !== undefined) throw change;
     };

@@ -64,7 +64,7 @@ it.each([
   const { modules, start } = loadProtocol({ name: "service", files });
   const check = start();
   const { ServiceMain } = modules.load("rewritten/service.main.ts") as { readonly ServiceMain: new () => object };
-  expect(() => [new ServiceMain(), check()]).toThrow(
+  expect(() => check(() => new ServiceMain())).toThrow(
     /Keys.prototype\S* of rewritten\/service.main.ts (is frozen|has changed)/,
   );
 });

@@ -30,6 +30,7 @@ it("eventually notices a change in a large table", () => {
 it("lets static fields change, and still notices a method", () => {
   class Counter {
     static count = 0;
+    readonly id = 0;
     static next(): number {
       return ++this.count;
     }

@@ -69,7 +69,7 @@ it.each([
 
   const own = loadProtocol(fixture, checked);
   const checkOwn = own.start();
-  expect(() => [own.modules.load("app.js"), checkOwn()]).toThrow(STOPPED);
+  expect(() => checkOwn(() => own.modules.load("app.js"))).toThrow(STOPPED);
 
   const shared = loadProtocol(fixture, checked);
   const check = shared.start("application");
@@ -118,7 +118,7 @@ it.each([
 ])("leaves %s free to change", (_, settings, result, change) => {
   const { modules, start } = loadProtocol(project(settings, result, change));
   const check = start();
-  expect(() => [modules.load("app.js"), check()]).not.toThrow();
+  expect(() => check(() => modules.load("app.js"))).not.toThrow();
 });
 
 it.each([
@@ -185,5 +185,5 @@ it("freezes the copies that a component uses", () => {
   const { modules, start } = loadProtocol({ name, files: { ...files, ...changes } });
   const check = start();
   expect(() => modules.load("a.js")).toThrow("LIMITS of rewritten/server.main.ts is frozen");
-  expect(() => [modules.load("b.js"), check()]).toThrow(/^Tariff.prototype\S* of rewritten\/server.main.ts/);
+  expect(() => check(() => modules.load("b.js"))).toThrow(/^Tariff.prototype\S* of rewritten\/server.main.ts/);
 });

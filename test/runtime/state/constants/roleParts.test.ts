@@ -171,7 +171,7 @@ it("leaves alone an opaque role, on which no proof relies", () => {
     Reflect.apply((target: typeof Audit) => { target.prototype.note = () => 2; }, null, [Audit]);`;
   const { modules, start } = loadProtocol(project({ below, application: "protocol.Audit.prototype.note = () => 3;" }));
   const check = start();
-  expect(() => [modules.load("app.js"), check()]).not.toThrow();
+  expect(() => check(() => modules.load("app.js"))).not.toThrow();
 });
 
 it("does not exempt an opaque service, whose threads would run the old method", () => {

@@ -8,6 +8,7 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbuild";
 import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
+import { withLinesOnly } from "../loader/sourceMaps.ts";
 import { lookupsOfFolder, lookupsOfImport } from "./lookups.ts";
 import { withoutComments } from "./withoutComments.ts";
 
@@ -28,7 +29,7 @@ export interface BundleOptions {
   readonly withPackages?: boolean;
   /** Further conditions for the exports of packages. */
   readonly conditions?: readonly string[];
-  /** Also bundles Riven, which then loads as one file. */
+  /** Also bundles Riven and its dependencies, which then load as one file. */
   readonly withRiven?: boolean;
   /** Keeps Riven external even where it is TypeScript, as in its own repository. */
   readonly sharesRiven?: boolean;
@@ -113,13 +114,16 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
       ...(tsconfig !== undefined && { tsconfig }),
     });
     const textOf = (file: string): string => outputFiles.find(({ path }) => path === file)?.text ?? "";
+    const map = textOf(`${outfile}.map`);
     const code = withCheapNames(textOf(outfile));
     const rivenModules = listEvaluated(metafile)
       .map((path) => resolve(root, path))
       .filter(isRivenFile);
     return {
-      code: standaloneRoot === undefined ? code : withoutComments(code),
-      map: textOf(`${outfile}.map`),
+      // Each worker holds the text, and one character beyond Latin-1 in a comment would double its size.
+      code: holdsRiven ? withoutComments(code) : code,
+      // Each worker parses the map when it starts.
+      map: options.withRiven === true ? withLinesOnly(map, outfile, (file) => !isProjectModule(file)) : map,
       inputs: [...inputs].sort(),
       lookups: () => listLookups(imports, [...inputs]),
       rivenModules,
@@ -271,7 +275,8 @@ const installedPackages = (
       async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
         if (pluginData === RESOLVING || kind === "entry-point") return undefined;
         if (namespace === COMMONJS) return { path, external: true };
-        if (withRiven && path.startsWith(".") && isRivenFile(importer)) return undefined;
+        // Loading the many files of OpenTelemetry would take a quarter of a worker's start.
+        if (withRiven && isRivenFile(importer)) return undefined;
         const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
         // A package may load an optional peer when it needs one. That fails only then, as it would without a bundle.
         if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))

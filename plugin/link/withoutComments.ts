@@ -7,7 +7,7 @@ import type * as parser from "@babel/parser";
  * of modules and the licence notices there.
  */
 export function withoutComments(bundle: string): string {
-  // Most commands never bundle for another machine, and should not load a parser.
+  // Most commands link no program with Riven in it, and should not load a parser.
   const { parse } = createRequire(import.meta.url)("@babel/parser") as typeof parser;
   const { comments } = parse(bundle, { sourceType: "module", attachComment: false, errorRecovery: true });
   const pieces: string[] = [];

@@ -56,3 +56,17 @@ export function selectSources(
   const sources = kept.map((file) => relative(dirname(bundle), file).replaceAll("\\", "/"));
   return encodedMap(presortedDecodedMap({ version: 3, names: [], sources, mappings }));
 }
+
+/** Shrinks the map of a bundle, by omitting the columns of some sources. */
+export function withLinesOnly(map: string, bundle: string, isCoarse: (file: string) => boolean): string {
+  const { TraceMap, decodedMap, encodedMap, presortedDecodedMap } = loadMapping();
+  const whole = new TraceMap(map);
+  const coarse = whole.resolvedSources.map((source) => isCoarse(pathOf(source, bundle)));
+  const decoded = decodedMap(whole);
+  const mappings = decoded.mappings.map((segments): mapping.SourceMapSegment[] => {
+    const [first] = segments;
+    if (first === undefined || first.length === 1 || coarse[first[1]] !== true) return [...segments];
+    return [[0, first[1], first[2], 0]];
+  });
+  return JSON.stringify(encodedMap(presortedDecodedMap({ ...decoded, mappings })));
+}

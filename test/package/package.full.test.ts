@@ -66,6 +66,11 @@ test.each([
   expect(entryPoints.filter((name) => !exportCounts[name])).toEqual([]);
 });
 
+test("keeps the comments that hide a computed import from bundlers beside that import", () => {
+  const importUrl = readFileSync(join(project, "node_modules/riven/dist/runtime/threads/importUrl.js"), "utf8");
+  expect(importUrl).toContain("import(/* webpackIgnore: true */ /* @vite-ignore */ url)");
+});
+
 test("names the versions that it needs, on a Node that cannot require an ES module", () => {
   expect(() => node("--no-experimental-require-module", "-e", 'require("riven/transformer")')).toThrow(
     "Riven needs a Node that can require ES modules (^20.19.0 || >=22.12.0)",

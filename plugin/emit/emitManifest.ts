@@ -81,6 +81,7 @@ export function runsUnlistedCode({ roles }: Protocol, schema: ProtocolSchema): b
     const { parameters, rest } = schema.roles[name] ?? {};
     const isOpaque = opaque.length > 0 || handlers.some(({ body }) => body?.opaque.length !== 0);
     // The arguments of a service are copied to its threads.
-    return isOpaque || (!isService && (omitted !== undefined || hasClass([parameters, rest])));
+    const takesCode = !isService && (omitted !== undefined || hasClass([parameters, rest]));
+    return isOpaque || takesCode;
   });
 }

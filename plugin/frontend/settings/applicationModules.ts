@@ -35,13 +35,21 @@ export function importersOf(open: OpenProject, modules: readonly string[]): read
   const resolve = resolverOf(open);
   // Without an `outDir`, the compiled form of each source lies beside it.
   const sources = paths.filter((path) => !path.endsWith("js") || !paths.includes(path.replace(/js$/, "ts")));
-  const importers = new Map<string | undefined, string[]>();
+  const importers = new Map<string, string[]>();
   for (const path of sources)
-    for (const [, specifier = ""] of textOf(open, path).matchAll(IMPORT))
-      cached(importers, resolve(specifier, path)?.resolvedFileName, () => []).push(path);
+    for (const [, specifier = ""] of textOf(open, path).matchAll(IMPORT)) {
+      const isRelative = specifier.startsWith(".");
+      const target = isRelative ? posix.join(path, "..", specifier) : resolve(specifier, path)?.resolvedFileName;
+      if (target !== undefined) cached(importers, stemOf(target), () => []).push(path);
+    }
   const found = new Set(modules);
-  for (const module of found) for (const path of importers.get(module) ?? []) found.add(path);
+  for (const module of found) for (const path of importers.get(stemOf(module)) ?? []) found.add(path);
   return [...found];
+}
+
+/** Is equal for a module and each path that may stand for it, which saves resolving those. */
+function stemOf(path: string): string {
+  return path.replace(/(?:\/index)?(?:\.[cm]?[jt]sx?)?\/?$/, "");
 }
 
 /**

@@ -34,9 +34,11 @@ export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
   );
   if (!roles.some(({ isService }) => isService) && !application.some((path) => mayStartThreads(open, path))) return [];
   const installed = new Set(imported.flatMap(([name, importer]) => installedWith(name, importer)));
-  // A plugin such as `moment-timezone` exports the package that it extends.
-  const readsTypes = (name: string, importer: string): boolean =>
-    [name, ...dependenciesOf(name, importer)].some((other) => installed.has(other));
+  const readsTypes = (name: string, importer: string): boolean => {
+    // A plugin such as `moment-timezone` exports the package on which it is built.
+    const bases = dependenciesOf(name, importer);
+    return installed.has(name) || (bases.length > 0 && bases.every((base) => installed.has(base)));
+  };
   return findSettings(openModules(open, application, readsTypes), new Set(threads)).map(({ node, origin }) =>
     createDiagnostic(
       "RVN460",

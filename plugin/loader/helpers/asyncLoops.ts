@@ -28,7 +28,7 @@ function fromSync(step: () => unknown): Promise<Step> {
 }
 
 /** The state of one loop. It is also the iterator, of at most one element, over which the lowered loop runs. */
-export class Loop {
+export class AsyncLoop {
   source: { readonly next: Method; readonly return?: Method | null } | undefined = undefined;
   pull: Method | undefined = undefined;
   element: Step | undefined = undefined;
@@ -39,7 +39,7 @@ export class Loop {
   open(iterable: { readonly [key: symbol]: unknown }): this {
     const method = iterable[Symbol.asyncIterator] ?? ((this.isSync = true), iterable[Symbol.iterator]);
     if (typeof method !== "function") throw new TypeError("The value is not async iterable");
-    this.source = method.call(iterable) as NonNullable<Loop["source"]>;
+    this.source = method.call(iterable) as NonNullable<AsyncLoop["source"]>;
     this.pull = this.source.next;
     return this;
   }

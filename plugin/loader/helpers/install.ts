@@ -4,7 +4,7 @@
  */
 import { ambient } from "../../../decorators/ambient.ts";
 import { asyncHelpers } from "./asyncCalls.ts";
-import { Loop } from "./asyncLoops.ts";
+import { AsyncLoop } from "./asyncLoops.ts";
 import { stateHelpers } from "./hiddenState.ts";
 import { moduleHelpers } from "./loadedModules.ts";
 import { wrap } from "./wrap.ts";
@@ -23,6 +23,6 @@ function capture(callback: object, captures: () => unknown): object {
   return callback;
 }
 
-Object.assign(ambient, asyncHelpers, stateHelpers, moduleHelpers, { name, capture, wrap, loop: () => new Loop() });
+Object.assign(ambient, asyncHelpers, stateHelpers, moduleHelpers, { name, capture, wrap, loop: () => new AsyncLoop() });
 ambient.isLoaded = true;
 ambient.boundModules = [];

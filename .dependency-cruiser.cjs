@@ -85,6 +85,7 @@ const layers = {
   runtime: [
     "wire",
     "state",
+    "schema",
     "system",
     "batches",
     "client",

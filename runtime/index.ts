@@ -83,10 +83,10 @@ export type {
   StateShare,
 } from "./wire/routing/routingTable.ts";
 export { digest } from "./wire/routing/tableVersion.ts";
-export { createValidator, findMismatch } from "./wire/schema/findMismatch.ts";
-export { roleSchemaOf } from "./wire/schema/roleSchema.ts";
+export { createValidator, findMismatch } from "./schema/findMismatch.ts";
+export { roleSchemaOf } from "./schema/roleSchema.ts";
 export { isWidening } from "./parts/durable/durability/isWidening.ts";
-export { printMismatch } from "./wire/schema/printMismatch.ts";
+export { printMismatch } from "./schema/printMismatch.ts";
 export { FieldSlot } from "./state/changes.ts";
 export type { AccessListener, CellAspect, CellStep, StateMembrane, ViewTracker, ViewTraps } from "./state/membrane.ts";
 export { rawOf } from "./state/membraneViews.ts";

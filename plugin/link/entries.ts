@@ -14,7 +14,7 @@ const PART_MODULES = {
   membrane: "runtime/parts/membrane/membranePart",
   durable: "runtime/parts/durable/durability/durablePart",
   coordination: "runtime/parts/coordination/channels/coordinationPart",
-  validation: "runtime/wire/schema/inputRules",
+  validation: "runtime/schema/inputRules",
 };
 
 export type PartName = keyof typeof PART_MODULES;

@@ -7,8 +7,8 @@
  */
 import type { Encoded } from "../wire/codec/block.ts";
 import { followPath } from "../wire/routing/fieldPaths.ts";
-import type { WrittenPayload } from "../wire/schema/inputRules.ts";
-import { printRejection } from "../wire/schema/inputError.ts";
+import type { WrittenPayload } from "../schema/inputRules.ts";
+import { printRejection } from "../schema/inputError.ts";
 import { argumentListOf } from "../system/argumentLists.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import { receives, routeFinderOf, targetOf, type ReferencedNode } from "../system/targets.ts";

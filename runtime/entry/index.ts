@@ -16,7 +16,7 @@ export type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts"
 export { unexported } from "../state/constants/moduleConstant.ts";
 export { partitionOf } from "../wire/routing/partitionOf.ts";
 export type { Bound, KeyValue, RoutingTable } from "../wire/routing/routingTable.ts";
-export { InputError } from "../wire/schema/inputError.ts";
+export { InputError } from "../schema/inputError.ts";
 export { invariantsOf, type NodeSnapshot, type Snapshot } from "../system/invariants.ts";
 export type { Program } from "../system/membership.ts";
 export { OutcomeUnknown } from "../system/replies.ts";

@@ -1,5 +1,5 @@
 import { roleOf } from "../wire/routing/roleHandlers.ts";
-import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { Program } from "../system/membership.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
 

@@ -20,7 +20,7 @@ import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "./scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
-import { InputError } from "../wire/schema/inputError.ts";
+import { InputError } from "../schema/inputError.ts";
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import { isPromise } from "../system/componentObject.ts";

@@ -4,7 +4,7 @@
  */
 import { followPath } from "../wire/routing/fieldPaths.ts";
 import { partitionOfMessage } from "../wire/routing/partitionOf.ts";
-import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import { findSizeProblem } from "../system/senderRules.ts";
 import type { DeployedInstance } from "../wire/address.ts";

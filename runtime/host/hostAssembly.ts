@@ -44,7 +44,7 @@ import {
 } from "../system/componentObject.ts";
 import type { ComponentHostOptions, HostTimer } from "./hostOptions.ts";
 import { createCounters } from "./counters.ts";
-import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
 import type { Journals } from "../state/journals.ts";
 import { plainState, stateOf } from "./plainState.ts";

@@ -15,7 +15,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress, UNLISTED } from "../wire/address.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
-import { printRejection } from "../wire/schema/inputError.ts";
+import { printRejection } from "../schema/inputError.ts";
 import type { Backlog, Transport, Receive } from "../wire/transport.ts";
 import { describeReset, type Reset } from "../wire/reset.ts";
 import { type Log, rateLimited } from "../wire/log.ts";

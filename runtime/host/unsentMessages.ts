@@ -3,7 +3,7 @@
  * rules take a send for a statement that completes, and may have moved what follows it. The activation then fails.
  */
 import type { DeadLetter } from "./interfaces/step.ts";
-import { InputError, printRejection } from "../wire/schema/inputError.ts";
+import { InputError, printRejection } from "../schema/inputError.ts";
 import type { DeployedHandler, Deployment } from "../system/deployment.ts";
 import type { ReferencedNode } from "../system/targets.ts";
 import type { Request } from "../system/replies.ts";

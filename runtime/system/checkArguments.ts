@@ -4,14 +4,14 @@
  */
 import type { ProtocolSchema, RoleSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { findInstanceOf } from "./isCopyable.ts";
+import { findInstanceOf } from "../schema/isCopyable.ts";
 import { roleOf, triggersOf } from "../wire/routing/roleHandlers.ts";
-import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { RewrittenSystem } from "./system.ts";
 import type { Members } from "./layOut.ts";
 import { omitting } from "../../decorators/omittedArguments.ts";
-import { createValidator } from "../wire/schema/findMismatch.ts";
-import { printMismatch } from "../wire/schema/printMismatch.ts";
+import { createValidator } from "../schema/findMismatch.ts";
+import { printMismatch } from "../schema/printMismatch.ts";
 
 /** @throws Error when a constructor argument has the wrong type, or a driver lacks a method of its role. */
 export function checkMembers(

@@ -21,7 +21,7 @@ import type { NodeReference } from "./references.ts";
 import type { RoutingTable } from "../wire/routing/routingTable.ts";
 import { messageOf } from "../wire/routing/variants.ts";
 import { isDate } from "../wire/codec/dates.ts";
-import { isCopyable } from "./isCopyable.ts";
+import { isCopyable } from "../schema/isCopyable.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { dataEntries, walkReferences } from "../state/walkReferences.ts";
 import { separatePrivateFields } from "../state/hiddenProperties.ts";

@@ -12,7 +12,7 @@ import { passiveClients } from "./passiveDrivers.ts";
 import { checkMembers } from "./checkArguments.ts";
 import type { Deployment } from "./deployment.ts";
 import { checkRoutes } from "./checkRoutes.ts";
-import { validationPart } from "../wire/schema/inputRules.ts";
+import { validationPart } from "../schema/inputRules.ts";
 import { layOut, type Members } from "./layOut.ts";
 
 export interface DeploymentOptions {

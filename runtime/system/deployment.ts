@@ -20,7 +20,7 @@ import type {
   LoanRoute,
   RoutingTable,
 } from "../wire/routing/routingTable.ts";
-import type { InputRules } from "../wire/schema/inputRules.ts";
+import type { InputRules } from "../schema/inputRules.ts";
 import type { NodeClass, SystemDefinition } from "./system.ts";
 
 /** A handler that replies. */

@@ -11,7 +11,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE } from "../../decorators/markers.ts";
 import type { Trigger } from "../../decorators/markerTypes.ts";
 import type { FrozenRole } from "../state/constants/roleParts.ts";
-import { isOfPackageAt } from "./isCopyable.ts";
+import { isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import {
   coordinationHandlers,
@@ -30,8 +30,8 @@ import { defaultRoutes } from "./defaultRouting.ts";
 import { issuesOperations, roleOf, triggersOf } from "../wire/routing/roleHandlers.ts";
 import type { RoleRoutes, RoutingTable } from "../wire/routing/routingTable.ts";
 import { withPartitions } from "../wire/routing/withPartitions.ts";
-import type { Validation } from "../wire/schema/inputRules.ts";
-import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
+import type { Validation } from "../schema/inputRules.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { NodeClass, RewrittenSystem } from "./system.ts";
 import { CHANNEL_CONTROLS, FENCE, FENCE_PASSED, replyHandler } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";

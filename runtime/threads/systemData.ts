@@ -1,7 +1,7 @@
 /** Describes a system in a form that can be copied to another thread. */
 import { isFullyDigested, partsOf } from "../state/constants/digests.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
-import { roleSchemaOf } from "../wire/schema/roleSchema.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import type { Membership } from "../system/membership.ts";
 import type { SystemData } from "./workerProtocol.ts";

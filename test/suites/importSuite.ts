@@ -11,7 +11,7 @@ const PREFIXES = {
   analysis: ["plugin/analysis/"],
   rules: ["plugin/rules/", "plugin/planner/"],
   plugin: ["plugin/"],
-  host: ["batches", "client", "host", "state", "system", "wire"].map((folder) => `runtime/${folder}/`),
+  host: ["batches", "client", "host", "schema", "state", "system", "wire"].map((folder) => `runtime/${folder}/`),
   runtime: ["runtime/", "untracked/"],
   verifier: ["tools/simulator/", "tools/verify/", "tools/testing/"],
   cli: ["tools/cli/"],

@@ -53,7 +53,7 @@ const MISUSES = {
   role: { what: "the entry could keep `this`", fix: "pass data, or an arrow function that uses `this`" },
   field: {
     what: "the entry could keep and change an object that all keys share",
-    fix: `${COPY}, or make the object a constant of the module, which Riven freezes`,
+    fix: `${COPY}, or make the object a constant of the module, which Riven guards`,
   },
   durable: { what: "the entry could keep a durable object, and change it without the log", fix: COPY },
   pureResult: { what: "the entry could change an object that may be shared, as the result of `pure` may", fix: COPY },

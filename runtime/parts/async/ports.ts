@@ -4,7 +4,7 @@
  */
 import { BOUND } from "../../../decorators/binding.ts";
 import type { PortCalls, PortCallsOptions } from "../../host/interfaces/asyncPart.ts";
-import { roleSchemaOf } from "../../wire/schema/roleSchema.ts";
+import { roleSchemaOf } from "../../schema/roleSchema.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../../system/deployment.ts";
 import type { MessageSender } from "../../system/references.ts";
 import { targetOf } from "../../system/targets.ts";

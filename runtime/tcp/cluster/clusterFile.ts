@@ -1,8 +1,8 @@
 /** Reads and checks `riven.cluster.json`, which lists a cluster's nodes and places their instances in processes. */
 import { readFileSync } from "node:fs";
 import type { Schema } from "../../../decorators/schema.ts";
-import { createValidator } from "../../wire/schema/findMismatch.ts";
-import { printMismatch } from "../../wire/schema/printMismatch.ts";
+import { createValidator } from "../../schema/findMismatch.ts";
+import { printMismatch } from "../../schema/printMismatch.ts";
 import type { Deployment } from "../../system/deployment.ts";
 import { roleOf } from "../../wire/routing/roleHandlers.ts";
 import { findPartitionsProblem } from "../../wire/routing/withPartitions.ts";

@@ -5,8 +5,8 @@
  */
 import { digestsOf, digestsOfConstants, type IsExempt, type StartingValue } from "../../state/constants/digests.ts";
 import { hasIdentity } from "../../state/constants/moduleConstant.ts";
-import { roleSchemaOf } from "../../wire/schema/roleSchema.ts";
-import { isCopyable } from "../../system/isCopyable.ts";
+import { roleSchemaOf } from "../../schema/roleSchema.ts";
+import { isCopyable } from "../../schema/isCopyable.ts";
 import type { DeployedRole, Deployment } from "../../system/deployment.ts";
 import { initialStateOf } from "../../system/initialState.ts";
 import { printLogical, type DeployedNode } from "../../wire/address.ts";

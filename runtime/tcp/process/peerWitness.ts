@@ -5,7 +5,7 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { ClusterFile, ClusterProcess } from "../cluster/clusterFile.ts";
 import { findAgeProblem, TESTIMONY, type Testimony } from "../cluster/history.ts";
-import { findMismatch } from "../../wire/schema/findMismatch.ts";
+import { findMismatch } from "../../schema/findMismatch.ts";
 import type { ClusterAccess } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
 import { refuse, type Witness } from "../transport/handshake.ts";

@@ -13,7 +13,7 @@ import {
 } from "../cluster/clusterFile.ts";
 import { HISTORY, SIGHTING, type History, type Sighting, type Testimony } from "../cluster/history.ts";
 import { takeDataDirectory, type DataDirectory } from "../../parts/durable/durability/dataDirectory.ts";
-import { findMismatch } from "../../wire/schema/findMismatch.ts";
+import { findMismatch } from "../../schema/findMismatch.ts";
 import { lockDirectory, type DirectoryLock } from "../../parts/durable/storage/directoryLock.ts";
 import { diskFiles, parseJson, replaceFile } from "../../parts/durable/storage/fileOperations.ts";
 import { findLogs } from "../../parts/durable/storage/instanceDirectory.ts";

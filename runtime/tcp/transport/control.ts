@@ -2,7 +2,7 @@
 import type { SiblingReport } from "../cluster/agreement.ts";
 import { objectOf, STRING, NUMBER, BOOLEAN, listOf } from "../cluster/clusterFile.ts";
 import type { ClockReading } from "../cluster/nodeClock.ts";
-import { findMismatch } from "../../wire/schema/findMismatch.ts";
+import { findMismatch } from "../../schema/findMismatch.ts";
 import { decodeUntrusted } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
 import { FrameError, CONTROL_FRAME } from "../../batches/batchFormat.ts";

@@ -7,7 +7,7 @@ import { WIRE_VERSION, type Contract } from "../cluster/contract.ts";
 import { TESTIMONY, type Testimony } from "../cluster/history.ts";
 import type { Topology } from "../cluster/topology.ts";
 import type { StartingValue } from "../../state/constants/digests.ts";
-import { findMismatch } from "../../wire/schema/findMismatch.ts";
+import { findMismatch } from "../../schema/findMismatch.ts";
 import { type LogicalAddress, type DeployedInstance, printLogical } from "../../wire/address.ts";
 import type { Connection, Security } from "./connection.ts";
 import type { Deployment } from "../../system/deployment.ts";

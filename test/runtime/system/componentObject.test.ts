@@ -5,7 +5,7 @@ import { deploy } from "../../../runtime/system/deploy.ts";
 import { instances, system } from "../../../runtime/system/declareSystem.ts";
 import { constructComponent } from "../../../runtime/system/componentObject.ts";
 import { findArgumentProblem } from "../../../runtime/system/checkArguments.ts";
-import { isOfPackageAt } from "../../../runtime/system/isCopyable.ts";
+import { isOfPackageAt } from "../../../runtime/schema/isCopyable.ts";
 
 const ROLE = { external: false, isSharedAt: () => false };
 

@@ -11,9 +11,9 @@ import { inspectedLogs, inspectedReplays } from "./inspectedLogs.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
 import { printInstance, type InstanceAddress } from "../../../wire/address.ts";
 import { listMisplacedEntries } from "../../../system/ownership.ts";
-import { findMismatch } from "../../../wire/schema/findMismatch.ts";
+import { findMismatch } from "../../../schema/findMismatch.ts";
 import { isWidening, type ClosedSchema } from "./isWidening.ts";
-import { printMismatch } from "../../../wire/schema/printMismatch.ts";
+import { printMismatch } from "../../../schema/printMismatch.ts";
 import { StoredLog } from "../storage/storedLog.ts";
 import { addressOfLog, logPath } from "../storage/instanceDirectory.ts";
 import {

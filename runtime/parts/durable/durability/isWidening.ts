@@ -7,7 +7,7 @@ import type {
   Schema,
   TupleSchema,
 } from "../../../../decorators/schema.ts";
-import { findMismatch } from "../../../wire/schema/findMismatch.ts";
+import { findMismatch } from "../../../schema/findMismatch.ts";
 
 /** A schema with the recursive types that it refers to. */
 export interface ClosedSchema {

@@ -3,7 +3,7 @@ import type { ProtocolSchema } from "../../../../decorators/schema.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema, schemaOfFolder } from "../../../../plugin/frontend/schema/deriveSchema.ts";
-import { findMismatch } from "../../../../runtime/wire/schema/findMismatch.ts";
+import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 
 function schemaOf(source: string): ProtocolSchema {

@@ -2,7 +2,7 @@
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
-import { findMismatch } from "../../../../runtime/wire/schema/findMismatch.ts";
+import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
 import { withoutUndeclared } from "../../../../tools/simulator/workload/withoutUndeclared.ts";
 import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";

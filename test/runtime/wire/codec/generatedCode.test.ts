@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { Schema } from "../../../../decorators/schema.ts";
-import { createValidator } from "../../../../runtime/wire/schema/findMismatch.ts";
-import { typeChecksOf } from "../../../../runtime/wire/schema/typeChecksOf.ts";
+import { createValidator } from "../../../../runtime/schema/findMismatch.ts";
+import { typeChecksOf } from "../../../../runtime/schema/typeChecksOf.ts";
 import { ByteBlock, bytesOf, encodedOf, type Encoded } from "../../../../runtime/wire/codec/block.ts";
 import { generateReader } from "../../../../runtime/wire/codec/generateReader.ts";
 import { generateWriter, type WriterTask } from "../../../../runtime/wire/codec/generateWriter.ts";

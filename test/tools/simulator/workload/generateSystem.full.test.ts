@@ -1,6 +1,6 @@
 import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
 import { deploy } from "../../../../runtime/system/deploy.ts";
-import { findMismatch } from "../../../../runtime/wire/schema/findMismatch.ts";
+import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";
 import { randomScheduler, simulate } from "../../../../tools/simulator/index.ts";
 import type { ExternalEvent, RewrittenSystem } from "../../../../runtime/system/system.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";

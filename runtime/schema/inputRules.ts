@@ -11,12 +11,12 @@
  * This handler accepts `{ id: "b1" }` from a `Participant`. It refuses the same message from a `Client`, because the
  * type of `from` does not name that role.
  */
-import type { HandlerSchema, ProtocolSchema, Schema } from "../../../decorators/schema.ts";
-import { forInspection, type Encoded } from "../codec/block.ts";
-import type { PayloadRules } from "../codec/payloadRules.ts";
-import { HEADROOM } from "../codec/plainData.ts";
-import { PayloadError } from "../codec/payloadError.ts";
-import type { MessageCodec } from "../codec/messageCodec.ts";
+import type { HandlerSchema, ProtocolSchema, Schema } from "../../decorators/schema.ts";
+import { forInspection, type Encoded } from "../wire/codec/block.ts";
+import type { PayloadRules } from "../wire/codec/payloadRules.ts";
+import { HEADROOM } from "../wire/codec/plainData.ts";
+import { PayloadError } from "../wire/codec/payloadError.ts";
+import type { MessageCodec } from "../wire/codec/messageCodec.ts";
 import { createValidator, findMismatch } from "./findMismatch.ts";
 import { printMismatch } from "./printMismatch.ts";
 import { typeChecksOf } from "./typeChecksOf.ts";

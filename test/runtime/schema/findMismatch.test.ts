@@ -1,9 +1,9 @@
 import fc from "fast-check";
-import type { Definitions, Schema } from "../../../../decorators/schema.ts";
-import { createValidator, findMismatch, type Strictness } from "../../../../runtime/wire/schema/findMismatch.ts";
-import { matchesText } from "../../../../runtime/wire/schema/matchesText.ts";
-import { printMismatch } from "../../../../runtime/wire/schema/printMismatch.ts";
-import { withoutUndeclared } from "../../../../tools/simulator/workload/withoutUndeclared.ts";
+import type { Definitions, Schema } from "../../../decorators/schema.ts";
+import { createValidator, findMismatch, type Strictness } from "../../../runtime/schema/findMismatch.ts";
+import { matchesText } from "../../../runtime/schema/matchesText.ts";
+import { printMismatch } from "../../../runtime/schema/printMismatch.ts";
+import { withoutUndeclared } from "../../../tools/simulator/workload/withoutUndeclared.ts";
 
 const STRING: Schema = { kind: "string" };
 const NUMBER: Schema = { kind: "number" };

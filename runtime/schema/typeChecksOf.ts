@@ -5,8 +5,8 @@
  *     @On() put(m: { key: string; tags: string[] }) { … }    // the tests pass every valid payload
  *     @On() put(m: { key: string; tags: Set<string> }) { … } // they know no Sets, and leave all to the validator
  */
-import type { Definitions, ObjectSchema, Schema } from "../../../decorators/schema.ts";
-import type { CheckedField, TypeChecks } from "../codec/typeChecks.ts";
+import type { Definitions, ObjectSchema, Schema } from "../../decorators/schema.ts";
+import type { CheckedField, TypeChecks } from "../wire/codec/typeChecks.ts";
 import { matchesText } from "./matchesText.ts";
 
 /** Bounds the generated code for a large union. The values of further members are left to the validator. */

@@ -1,9 +1,9 @@
-import type { ProtocolSchema, Schema } from "../../../../decorators/schema.ts";
-import { createInputRules, type InputRules } from "../../../../runtime/wire/schema/inputRules.ts";
-import { encodedOf } from "../../../../runtime/wire/codec/block.ts";
-import { MessageCodec } from "../../../../runtime/wire/codec/messageCodec.ts";
-import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
-import { UNRESTRICTED } from "../../../../runtime/wire/codec/payloadRules.ts";
+import type { ProtocolSchema, Schema } from "../../../decorators/schema.ts";
+import { createInputRules, type InputRules } from "../../../runtime/schema/inputRules.ts";
+import { encodedOf } from "../../../runtime/wire/codec/block.ts";
+import { MessageCodec } from "../../../runtime/wire/codec/messageCodec.ts";
+import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { UNRESTRICTED } from "../../../runtime/wire/codec/payloadRules.ts";
 
 const PAYLOAD: Schema = {
   kind: "object",

@@ -1,22 +1,22 @@
 /** Input validation on every path by which a message can enter a system. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { hasGaps } from "../../../../tools/cli/verify/renderReach.ts";
-import { writeEmitted } from "../../../../plugin/emit/output/writeEmitted.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
-import { verifySystem } from "../../../../tools/verify/index.ts";
-import { planRuns } from "../../../../tools/verify/campaign/plannedRun.ts";
-import { deploy } from "../../../../runtime/system/deploy.ts";
-import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
-import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
-import { partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
-import { messageTo } from "../../../support/messages.ts";
-import { receivedBy, runScript, type ScriptedMessage } from "../../../support/scriptedClients.ts";
-import { riven } from "../../../tools/cli/riven.ts";
-import { Network, until } from "../../tcp/transport/network.ts";
-import { ForeignClient } from "../../tcp/relay/foreignClient.ts";
-import { startRelayed } from "../../tcp/relay/relayedCluster.ts";
+import { hasGaps } from "../../../tools/cli/verify/renderReach.ts";
+import { writeEmitted } from "../../../plugin/emit/output/writeEmitted.ts";
+import { compile } from "../../../plugin/pipeline.ts";
+import { verifySystem } from "../../../tools/verify/index.ts";
+import { planRuns } from "../../../tools/verify/campaign/plannedRun.ts";
+import { deploy } from "../../../runtime/system/deploy.ts";
+import { printRunResult } from "../../../tools/cluster/load/printRunResult.ts";
+import { runInMemory } from "../../../tools/cluster/load/runInMemory.ts";
+import { partitionOf } from "../../../runtime/wire/routing/partitionOf.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
+import { messageTo } from "../../support/messages.ts";
+import { receivedBy, runScript, type ScriptedMessage } from "../../support/scriptedClients.ts";
+import { riven } from "../../tools/cli/riven.ts";
+import { Network, until } from "../tcp/transport/network.ts";
+import { ForeignClient } from "../tcp/relay/foreignClient.ts";
+import { startRelayed } from "../tcp/relay/relayedCluster.ts";
 
 let folder: string;
 let names: SystemDefinition;

@@ -6,7 +6,7 @@
  *
  * This handler accepts the id `"user-42"`, and refuses `"user-ada"`.
  */
-import type { Schema } from "../../../decorators/schema.ts";
+import type { Schema } from "../../decorators/schema.ts";
 
 /** Tests whether some value of the type that `schema` describes converts to `text`. */
 export function matchesText(schema: Schema, text: string): boolean {

@@ -5,10 +5,10 @@
  *
  * A client that sends `{ key: 1 }` to this handler reads `payload.key is 1, but must be a string`.
  */
-import type { Schema } from "../../../decorators/schema.ts";
-import { classOf, isObject, kindOf } from "../codec/plainData.ts";
+import type { Schema } from "../../decorators/schema.ts";
+import { classOf, isObject, kindOf } from "../wire/codec/plainData.ts";
 import type { Mismatch } from "./findMismatch.ts";
-import { isDate } from "../codec/dates.ts";
+import { isDate } from "../wire/codec/dates.ts";
 
 const LONGEST_STRING = 40;
 const MOST_MEMBERS = 8;

@@ -9,12 +9,12 @@
  * A schema is compiled once to closures. For a given schema, a check takes time linear in the size of the value, even a
  * hostile one.
  */
-import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../../decorators/schema.ts";
-import { isOpaqueRecord, isTimerSchema } from "../../../decorators/schemaTests.ts";
-import { classNameOf, classOf, HEADROOM, kindOf, MAX_NESTING, type DataKind } from "../codec/plainData.ts";
+import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../decorators/schema.ts";
+import { isOpaqueRecord, isTimerSchema } from "../../decorators/schemaTests.ts";
+import { classNameOf, classOf, HEADROOM, kindOf, MAX_NESTING, type DataKind } from "../wire/codec/plainData.ts";
 import { matchesText } from "./matchesText.ts";
-import { isDate } from "../codec/dates.ts";
-import { isCopyable } from "../../system/isCopyable.ts";
+import { isDate } from "../wire/codec/dates.ts";
+import { isCopyable } from "./isCopyable.ts";
 
 /** The first part of a value that departs from its schema. */
 export interface Mismatch {

@@ -59,11 +59,8 @@ export {
   testimonyOf,
   writeProcessRecord,
 } from "./tcp/process/processDirectory.ts";
-export { isFarBehind } from "./embedded/logStream.ts";
 export { takeThread } from "./state/owner.ts";
-export { jsonLog, startNode, type StartNodeOptions } from "./tcp/process/startNode.ts";
 export { type ProcessUsage, usageOf } from "./tcp/process/usage.ts";
-export { standBy } from "./tcp/process/standBy.ts";
 export { BackPressure } from "./tcp/relay/backPressure.ts";
 export { Relay } from "./tcp/relay/relay.ts";
 export { clone, printable } from "./state/plainView.ts";

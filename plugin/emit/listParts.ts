@@ -44,7 +44,8 @@ function mayRunUnseenCode({ name, opaque, handlers, omitted, isService }: Role, 
   // The arguments of a service are copied to its threads, so they are plain data.
   const takesCode = (parameters.length > 0 || rest !== undefined) && !isService;
   const hasOpaqueHandler = handlers.some(({ body }) => body?.opaque.length !== 0 || body.onlyStoresFunctions);
-  return opaque.length > 0 || hasOpaqueHandler || takesCode || (omitted ?? isolated) !== undefined;
+  const isOpaque = opaque.length > 0 || hasOpaqueHandler;
+  return isOpaque || takesCode || (omitted ?? isolated) !== undefined;
 }
 
 function hasNamedTimers({ fields, handlers }: Role): boolean {
@@ -54,7 +55,8 @@ function hasNamedTimers({ fields, handlers }: Role): boolean {
 function needsCoordination({ forwards, partitioning, parks, ahead }: Component): boolean {
   const hasChannels = forwards.some(({ channel }) => channel !== undefined && channel !== "once");
   const isCoordinated = partitioning?.replication !== undefined || hasEntries(partitioning?.broadcasts);
-  return hasChannels || isCoordinated || hasEntries(parks) || ahead !== undefined;
+  const holdsMessages = hasChannels || hasEntries(parks);
+  return holdsMessages || isCoordinated || ahead !== undefined;
 }
 
 function hasEntries(record: object = {}): boolean {

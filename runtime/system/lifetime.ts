@@ -1,4 +1,4 @@
-/** How long the caller of a request waits. Senders, links and receivers all drop a request for which nobody waits. */
+/** How long the caller of a request waits. Senders, links and receivers all drop a request whose caller no longer does. */
 import type { Extensions, Message } from "../wire/message.ts";
 import type { Deployment } from "./deployment.ts";
 

@@ -35,7 +35,7 @@ import type {
 type LaterCommand = Exclude<WorkerCommand, "inspect" | "open">;
 
 /** What the linker passes; see plugin/link/entries.ts. */
-export interface WorkerProgram {
+export interface LinkedWorker {
   /** The modules that export the roles. */
   readonly modules: readonly object[];
   readonly rewritten: RewrittenSystem | undefined;
@@ -43,7 +43,7 @@ export interface WorkerProgram {
 }
 
 /** Hosts this thread's instances. Any error ends the thread, and with it the system. */
-export async function runWorker(program: WorkerProgram): Promise<void> {
+export async function runWorker(program: LinkedWorker): Promise<void> {
   const { parts } = program;
   const setup = (workerData as { readonly riven: WorkerSetup }).riven;
   const { system, data, thread, threads, ports, backlogs, causes, activity } = setup;
@@ -113,7 +113,7 @@ export async function runWorker(program: WorkerProgram): Promise<void> {
   });
 }
 
-function deployCopy(data: SystemData, { modules, rewritten: built, parts }: WorkerProgram): Deployment {
+function deployCopy(data: SystemData, { modules, rewritten: built, parts }: LinkedWorker): Deployment {
   const { name, checkOwnership = true, buffers, isRewritten, partitions } = data;
   for (const bytes of buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
   const schema = { ...data.schema, importedClasses: built?.schema?.importedClasses };

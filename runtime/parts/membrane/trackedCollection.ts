@@ -4,7 +4,7 @@ import { isFrozenCollection, frozenMap } from "../../wire/codec/frozenCollection
 import { VIEWED } from "../../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { OverlaidCollection, RawCollection } from "../../state/changes.ts";
-import type { CellStep, RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
+import type { RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
 import { keyOf } from "../../state/membraneViews.ts";
 import { addNewerMethods } from "../../state/newerMethods.ts";
 import { printable, unobservedView } from "../../state/plainView.ts";

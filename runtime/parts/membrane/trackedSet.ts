@@ -1,7 +1,6 @@
 /** The view of a Set in the state. */
 import { type CollectionIterator, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "../../state/membraneViews.ts";
-import type { CellStep } from "../../state/membrane.ts";
 import { Inserted } from "../../state/changes.ts";
 
 type RawSet = Set<unknown>;

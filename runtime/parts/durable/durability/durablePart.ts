@@ -8,10 +8,6 @@ import { inspectedLogs, takeOnce } from "./inspectedLogs.ts";
 import { describeDisagreement } from "./sharedLogs.ts";
 import { createStorageCheck } from "./storageCheck.ts";
 
-export { holdDataDirectory, takeDataDirectory } from "./dataDirectory.ts";
-export { readNextLayout } from "../storage/exchange.ts";
-export { readJournal } from "./readJournal.ts";
-
 export const durablePart: DurablePart = {
   Durability,
   Journals,

@@ -1,3 +1,0 @@
-import { rewrittenHub } from "./hub.ts";
-
-export default rewrittenHub("acknowledged");

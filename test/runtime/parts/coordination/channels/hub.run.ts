@@ -1,3 +1,0 @@
-import { hub } from "./hub.ts";
-
-export default hub;

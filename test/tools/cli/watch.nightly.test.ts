@@ -78,6 +78,7 @@ test("rebuilds after the protocol, its plan or an import changes, and continues 
   await printed.until("\n\n"); // what restarts together
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/routing.ts\n");
   expect(await printed.until("\n")).toBe("wrote   echo/rewritten/schema.ts\n");
+  expect(await printed.until("\n")).toBe("wrote   echo/rewritten/manifest.json\n");
 
   edit("echo/riven.plan.ts", '"id"', '"nothing"');
   expect(await printed.until("Nothing was written.\n")).toContain("echo/riven.plan.ts:");

@@ -99,3 +99,10 @@ export function statOf(path: string): Stats | undefined {
 export function withAncestors(folder: string): readonly string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...withAncestors(dirname(folder))];
 }
+
+/** Finds the nearest file or folder with a relative path, from `folder` upwards. */
+export function findUp(path: string, folder: string): string | undefined {
+  return withAncestors(folder)
+    .map((ancestor) => join(ancestor, path))
+    .find((candidate) => existsSync(candidate));
+}

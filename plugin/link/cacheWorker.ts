@@ -2,9 +2,10 @@
 import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
-import { isRivenFile } from "../loader/bindModule.ts";
+import { isProjectModule, isRivenFile } from "../loader/bindModule.ts";
 import { writeProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
+import { lookupsOfFolder } from "./lookups.ts";
 
 /**
  * @param mustBeAnalysed Writes nothing, and returns false, if the program has a source that the build has not seen. A
@@ -29,7 +30,8 @@ export async function cacheWorker(
     const program = await linkWorker(modules, options);
     if (mustBeAnalysed && program.inputs.some(isUnanalysed)) return false;
     writeProgram(program, options);
-    const manifest = recordInputs([...program.inputs, ...program.lookups(), ...analysed], begun);
+    const configuration = [...new Set(program.inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);
+    const manifest = recordInputs([...program.inputs, ...program.lookups, ...configuration, ...analysed], begun);
     writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify(manifest));
     for (const file of [`${name}.map`, name, MANIFEST_FILE])
       renameSync(join(draft, file), join(dirname(outfile), file));

@@ -7,9 +7,10 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbuild";
+import { findUp } from "../../decorators/manifest.ts";
 import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
 import { withLinesOnly } from "../loader/sourceMaps.ts";
-import { lookupsOfFolder, lookupsOfImport } from "./lookups.ts";
+import { lookupsOfImport } from "./lookups.ts";
 import { withoutComments } from "./withoutComments.ts";
 
 export interface BundleOptions {
@@ -20,7 +21,7 @@ export interface BundleOptions {
   /** The configuration for all modules. If undefined, each module uses its nearest `tsconfig.json`. */
   readonly tsconfig: string | undefined;
   /** Changes the text of a module before it is compiled. */
-  readonly rewrite?: (path: string, text: string) => Promise<string>;
+  readonly rewrite?: (path: string, text: string) => string | Promise<string>;
   /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
   readonly overlay?: { readonly [path: string]: string };
   /** Does not bind the modules to the host, so that they keep the engine's own promises, timers and clock. */
@@ -48,8 +49,8 @@ export interface LinkedProgram {
   readonly map: string;
   /** The absolute paths of the files that the program contains or loads, and of the installed packages' manifests. */
   readonly inputs: readonly string[];
-  /** Lists the other files whose change or appearance may change the program. */
-  readonly lookups: () => readonly string[];
+  /** The other files whose change or appearance may redirect one of its imports. */
+  readonly lookups: readonly string[];
   /** The absolute paths of those modules of Riven that contribute code, and that no `import()` defers. */
   readonly rivenModules: readonly string[];
 }
@@ -79,7 +80,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
   const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
   const root = standaloneRoot ?? process.cwd();
   const inputs = new Set<string>();
-  const imports: Import[] = [];
+  const lookups: string[] = [];
   const holdsRiven = options.withRiven === true || standaloneRoot !== undefined;
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
@@ -104,7 +105,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
       },
       banner: { js: REQUIRE },
       plugins: [
-        observed(imports),
+        observed(lookups),
         ...(holdsRiven ? [withoutSideEffects] : []),
         overlaid(overlay),
         installedPackages(inputs, options),
@@ -125,7 +126,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
       // Each worker parses the map when it starts.
       map: options.withRiven === true ? withLinesOnly(map, outfile, (file) => !isProjectModule(file)) : map,
       inputs: [...inputs].sort(),
-      lookups: () => listLookups(imports, [...inputs]),
+      lookups,
       rivenModules,
     };
   } catch (error) {
@@ -148,7 +149,7 @@ function listEvaluated({ inputs, outputs }: Metafile): readonly string[] {
 function linkPackages(inputs: readonly string[], folder: string): void {
   const [riven] = inputs
     .filter((file) => !isInstalledJavaScript(file))
-    .flatMap((file) => manifestIn(dirname(file), "node_modules/riven") ?? []);
+    .flatMap((file) => findUp("node_modules/riven", dirname(file)) ?? []);
   try {
     if (riven !== undefined) symlinkSync(dirname(riven), join(folder, "node_modules"), "junction");
   } catch {
@@ -166,20 +167,13 @@ const REQUIRE =
 /** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";
 
-type Import = readonly [specifier: string, folder: string];
-
-function listLookups(imports: readonly Import[], inputs: readonly string[]): readonly string[] {
-  const folders = new Set(inputs.filter(isProjectModule).map(dirname));
-  return [...imports.flatMap((each) => lookupsOfImport(...each)), ...[...folders].flatMap(lookupsOfFolder)];
-}
-
-/** Collects the imports of the modules that are not Riven's. */
-function observed(imports: Import[]): Plugin {
+function observed(lookups: string[]): Plugin {
   return {
     name: "observed",
     setup(builder) {
       builder.onResolve({ filter: /./ }, ({ path, importer, resolveDir }) => {
-        if (isAbsolute(importer) && !isRivenFile(importer) && resolveDir !== "") imports.push([path, resolveDir]);
+        if (isAbsolute(importer) && !isRivenFile(importer) && resolveDir !== "")
+          lookups.push(...lookupsOfImport(path, resolveDir));
         return undefined;
       });
     },
@@ -238,7 +232,7 @@ function sources(options: BundleOptions, inputs: Set<string>): Plugin {
         // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
         const { buildSync } = builder.esbuild;
-        const binding = { buildSync, tsconfig: tsconfig ?? manifestIn(dirname(path), "tsconfig.json") };
+        const binding = { buildSync, tsconfig: tsconfig ?? findUp("tsconfig.json", dirname(path)) };
         const bound = isProjectModule(path) && !isPlain ? bindModule(prelude + text, path, binding) : undefined;
         const contents = bound === undefined ? prelude + text : withInlineMap(bound);
         return { contents, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
@@ -300,7 +294,7 @@ const installedPackages = (
         if (withRiven && isRivenFile(found.path)) return undefined;
         if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
           return undefined;
-        const manifest = manifestIn(dirname(found.path));
+        const manifest = findUp("package.json", dirname(found.path));
         for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
         if (kind === "require-call") return { path: found.path, external: true };
         // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
@@ -332,15 +326,8 @@ export function isEsModule(path: string): boolean {
 }
 
 function packageType(folder: string): unknown {
-  const manifest = manifestIn(folder);
+  const manifest = findUp("package.json", folder);
   return manifest && (JSON.parse(new TextDecoder().decode(readFileSync(manifest))) as { readonly type?: unknown }).type;
-}
-
-/** Finds the nearest file with this name, from `folder` upwards. */
-export function manifestIn(folder: string, name = "package.json"): string | undefined {
-  const manifest = join(folder, name);
-  if (existsSync(manifest)) return manifest;
-  return basename(folder) === "" ? undefined : manifestIn(dirname(folder), name);
 }
 
 function describe(failure: unknown): Error {

@@ -19,10 +19,14 @@ export async function linkWorker(
 ): Promise<LinkedProgram> {
   const { roles, sources } = modules;
   const entry = printWorkerEntry(modules);
-  const bundle = (replaced: ReadonlyMap<string, string>): Promise<LinkedProgram> => {
-    const rewrite = (path: string, text: string): Promise<string> => Promise.resolve(replaced.get(path) ?? text);
-    return link({ ...options, entry, rewrite, tsconfig: undefined, withRiven: true });
-  };
+  const bundle = (replaced: ReadonlyMap<string, string>): Promise<LinkedProgram> =>
+    link({
+      ...options,
+      entry,
+      rewrite: (path, text) => replaced.get(path) ?? text,
+      tsconfig: undefined,
+      withRiven: true,
+    });
   const folder = dirname(roles[0] ?? "");
   const external = options.standaloneRoot === undefined ? undefined : (options.external ?? []);
   const predictors = rewritePredictors(sources ?? folder, { external });

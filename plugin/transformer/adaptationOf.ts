@@ -6,10 +6,10 @@
  * evaluated before it. Also, a rewrite is valid only for the protocol's full set of roles, which only a system can be
  * checked against.
  */
-import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import MagicString from "magic-string";
+import { digestOfText } from "../../decorators/manifest.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { findProtocol } from "../editor/index.ts";
 import {
@@ -162,10 +162,7 @@ function addRewrites(
 
 /** Returns the name of the function that supplies the program of a protocol's workers. The bundler's plugin appends it. */
 export function programFunction({ folder, root }: BuiltProtocol): string {
-  return `rivenProgram${createHash("sha256")
-    .update(relativePath(root, folder) + basename(root))
-    .digest("hex")
-    .slice(0, 8)}`;
+  return `rivenProgram${digestOfText(relativePath(root, folder) + basename(root))}`;
 }
 
 /** In a bundle, no class has a file of its own, beside which the runtime could find its build. */

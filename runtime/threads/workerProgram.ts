@@ -12,7 +12,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
-import { digestOfText, isCurrent, readManifest, withAncestors } from "../../decorators/manifest.ts";
+import { digestOfText, findUp, isCurrent, readManifest } from "../../decorators/manifest.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import type { BuiltSources } from "../../decorators/schema.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
@@ -65,7 +65,7 @@ export async function prepareProgram(
   const embedded = attachedBuilds.get(first)?.program;
   if (embedded !== undefined) return unpack(embedded, first);
   const modules = [...new Set(roles.map(pathOfRole))];
-  const cached = cacheFor(modules, content);
+  const cached = cacheFor(modules, [content, given?.parts]);
   if (cached !== undefined && isCurrent(readManifest(cached)))
     return { module: join(cached, PROGRAM_FILE), release: () => undefined };
   // A build takes seconds, so first make sure that its result can be used.
@@ -88,8 +88,8 @@ export async function prepareProgram(
 }
 
 /** Returns undefined without a `node_modules` that may be written to. */
-function cacheFor(modules: readonly string[], content: ProgramJob["content"]): string | undefined {
-  const packages = packagesAbove(modules[0] ?? "");
+function cacheFor(modules: readonly string[], content: unknown): string | undefined {
+  const packages = findUp("node_modules", dirname(modules[0] ?? ""));
   if (packages === undefined) return undefined;
   const key = digestOfText(JSON.stringify([modules, content, exportConditions(), ownFile(), process.version]));
   const directory = join(packages, ".cache", "riven", "threads", key);
@@ -112,12 +112,6 @@ function directoryForJob(role: RoleClass): TemporaryDirectory {
       { cause },
     );
   }
-}
-
-function packagesAbove(file: string): string | undefined {
-  return withAncestors(dirname(file))
-    .map((folder) => join(folder, "node_modules"))
-    .find((folder) => existsSync(folder));
 }
 
 /** A bundler would rewrite `import.meta`, or warn of it. */
@@ -158,7 +152,7 @@ function unpack(embedded: string, role: RoleClass): WorkerProgram {
   const source = process.getBuiltinModule("node:zlib").gunzipSync(Buffer.from(embedded, "base64")).toString();
   // The packages that the plugin's option `external` names are installed beside the application's bundle.
   const bundle = pathOfModule(moduleOfRole(role));
-  const packages = packagesAbove(bundle);
+  const packages = findUp("node_modules", dirname(bundle));
   let directory: TemporaryDirectory | undefined;
   try {
     directory = temporaryDirectory("riven-threads-");

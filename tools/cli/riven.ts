@@ -1,12 +1,10 @@
 #!/usr/bin/env node
 import { Console } from "node:console";
-import { createRequire } from "node:module";
 import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
+import { VERSION as version } from "../../decorators/version.ts";
 import { flushOutput, ignoreClosedPipes } from "../standardStreams.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
-
-const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 
 /** In the repository this file is TypeScript, run by tsx; in the package it is JavaScript, run by Node. */
 const underTsx = import.meta.url.endsWith(".ts");

@@ -41,7 +41,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       takesNames: true,
     },
     volatile: {
-      about: "scans of volatile entries in a service and in the plain class, and the lines that the service loads",
+      about: "scans of volatile entries in a service and in the plain class",
       before: [BUILD],
       command: tsx("bench/volatile/main.ts"),
     },

@@ -200,6 +200,11 @@ export class ApplicationClient<C> implements Client<C> {
     return typeof call === "string" ? call : undefined;
   }
 
+  /** Resolves when the calls that are pending now have ended. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#pending.list().map((call) => new Promise<void>((resolve) => call.onSettled(resolve))));
+  }
+
   /** Tests whether a process that is connected still has to reply. */
   awaitsReply(): boolean {
     const { transport } = this.#carrier.runtime;

@@ -6,6 +6,7 @@ import type { NodeClass } from "../system/system.ts";
 import { defaultIds } from "../system/systemNodes.ts";
 import { connect } from "../tcp/process/connect.ts";
 import { loadBuiltServices } from "./builtServices.ts";
+import type { ApplicationClient } from "../client/client.ts";
 import { createHandle, type RunningService } from "../client/serviceHandle.ts";
 import type { ClusterOptions } from "./serviceOptions.ts";
 import { APPLICATION, nameOfService, asRewrite, methodsOf } from "./serviceMethods.ts";
@@ -18,22 +19,13 @@ export async function connectToService<R extends object>(
   const rewritten = asRewrite(await loadBuiltServices(role));
   const roles = (rewritten.roles as readonly NodeClass[]).map((own) => ({ role: own, ids: defaultIds(own.name, 1) }));
   const program: Program = { system: { name, roles }, rewritten };
-  const client = await connect(APPLICATION, { ...options, ...program });
-  const pending = new Set<Promise<unknown>>();
-  const tracked = Object.entries(methodsOf(role, client, undefined)).map(([method, call]) => {
-    const track = (...values: readonly unknown[]): Promise<unknown> => {
-      const result = call(...values).finally(() => pending.delete(result));
-      pending.add(result);
-      return result;
-    };
-    return [method, track] as const;
-  });
+  const client = (await connect(APPLICATION, { ...options, ...program })) as ApplicationClient<object>;
   let onStopped: (closing: Promise<void>) => void;
   const stopped = new Promise<void>((resolve) => (onStopped = resolve));
   const stop = (): Promise<void> => {
     const patience = elapse(DRAIN_MILLISECONDS, undefined, { ref: false });
-    onStopped(Promise.race([Promise.allSettled(pending), patience]).then(() => client.close()));
+    onStopped(Promise.race([client.settled(), patience]).then(() => client.close()));
     return stopped;
   };
-  return createHandle<R>(Object.fromEntries(tracked), { stop, stopped });
+  return createHandle<R>(methodsOf(role, client, undefined), { stop, stopped });
 }

@@ -1,4 +1,5 @@
 /** Describes a system in a form that can be copied to another thread. */
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { isFullyDigested, partsOf } from "../state/constants/digests.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { roleSchemaOf } from "../schema/roleSchema.ts";
@@ -6,15 +7,9 @@ import type { DeployedRole, Deployment } from "../system/deployment.ts";
 import type { Membership } from "../system/membership.ts";
 import type { SystemData } from "./workerProtocol.ts";
 
-/** @throws Error when the system has no schema, or an argument of a constructor is not plain data. */
+/** @throws Error when an argument of a constructor is not plain data. Every system on threads has a schema. */
 export function systemDataOf(deployment: Deployment, { partitions }: Membership): SystemData {
   const { system, schema, rewritten: isRewritten } = deployment;
-  if (schema === undefined) {
-    throw new Error(
-      `The system "${system.name}" has no schema, which threads need. ` +
-        "Run `riven build`, and pass the default export of rewritten/index.ts as `rewritten`.",
-    );
-  }
   const servers = [...deployment.roles.values()].filter(({ external }) => !external);
   for (const role of servers) requirePlainArguments(role, deployment);
   const members = [...deployment.roles.values()].map(({ name: role, roleClass, nodes, configurations, isOpen }) => ({
@@ -26,7 +21,7 @@ export function systemDataOf(deployment: Deployment, { partitions }: Membership)
   }));
   const { name, checkOwnership = true } = system;
   // A class cannot be copied. A worker finds these in its own copy of the program.
-  const types = { ...schema, importedClasses: undefined };
+  const types = { ...(schema as ProtocolSchema), importedClasses: undefined };
   return { name, checkOwnership, members, buffers: buffersIn(members), schema: types, isRewritten, partitions };
 }
 

@@ -1,5 +1,4 @@
 /** Scans the same entries in the plain class and in its service, in short turns, and prints a `Measurement`. */
-import { Session } from "node:inspector";
 import { service } from "riven/runtime";
 import { Sessions } from "./sessions.ts";
 
@@ -7,8 +6,6 @@ export interface Measurement {
   readonly entries: number;
   /** The medians of the microseconds for one scan, and of their ratios in one round. */
   readonly scans: readonly { scan: string; plain: number; riven: number; ratio: number }[];
-  /** The URLs of the modules that this thread has loaded. It loads the same optional parts as the workers. */
-  readonly modules: readonly string[];
 }
 
 const [ENTRIES, BATCH, SCANS_PER_TURN, WARM_UP_ROUNDS, ROUNDS] = [100_000, 1000, 16, 10, 21];
@@ -41,16 +38,6 @@ function median(values: readonly number[]): number {
   return Number([...values].sort((a, b) => a - b)[values.length >> 1]?.toPrecision(3));
 }
 
-function listModules(): readonly string[] {
-  const urls: string[] = [];
-  const session = new Session();
-  session.connect();
-  session.on("Debugger.scriptParsed", ({ params }) => urls.push(params.url));
-  session.post("Debugger.enable");
-  session.disconnect();
-  return urls;
-}
-
 for (const sessions of [plain, riven]) await fill(sessions);
 const scans = [];
 for (const [scan, run] of Object.entries(SCANS)) {
@@ -66,5 +53,5 @@ for (const [scan, run] of Object.entries(SCANS)) {
     ratio: median(rounds.map((round) => round.riven / round.plain)),
   });
 }
-const measurement: Measurement = { entries: ENTRIES, scans, modules: listModules() };
+const measurement: Measurement = { entries: ENTRIES, scans };
 console.log(JSON.stringify(measurement));

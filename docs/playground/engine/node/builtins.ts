@@ -4,7 +4,7 @@ import { Buffer, isAscii, isUtf8, transcode } from "./buffer.ts";
 import { crc32, createHash, randomBytes, randomUUID } from "./crypto.ts";
 import { fs } from "./disk.ts";
 import { unsupported, withStubs } from "./unsupported.ts";
-import { inspect, isDeepStrictEqual, types } from "./util.ts";
+import { debuglog, inspect, isDeepStrictEqual, types } from "./util.ts";
 
 /** The build defines this. */
 declare const BUILTIN_MODULES: readonly string[];
@@ -68,6 +68,7 @@ const MODULES: { [name: string]: object } = {
     pathToFileURL: (path: string) => new URL(`file://${path}`),
   },
   util: {
+    debuglog,
     inspect,
     isDeepStrictEqual,
     types: withStubs("util.types", types),

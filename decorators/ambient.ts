@@ -43,7 +43,7 @@ export interface Ambient {
   mutesSinks?: boolean | undefined;
   /** True once a loader has bound a module. */
   isLoaded?: true;
-  /** The modules that a loader has bound, among them all that use promises or timers. */
+  /** The modules that a loader has bound. */
   boundModules?: BoundModuleRecord[];
   /** The classes of all bound modules. */
   boundClasses?: WeakSet<object>;

@@ -2,13 +2,15 @@
  * Compiles an author's modules into one ES module. The result behaves the same whether the project is CommonJS or ESM,
  * and on every version of Node, because Node's own loader sees no TypeScript.
  */
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, symlinkSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbuild";
 import { findUp } from "../../decorators/manifest.ts";
 import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
+import { folderWith } from "../loader/folderWith.ts";
+import { readPackage } from "../loader/packageOf.ts";
 import { withLinesOnly } from "../loader/sourceMaps.ts";
 import { lookupsOfImport } from "./lookups.ts";
 import { withoutComments } from "./withoutComments.ts";
@@ -292,8 +294,8 @@ const installedPackages = (
         // default import means.
         if (standaloneRoot !== undefined || isProjectModule(found.path)) return undefined;
         if (withRiven && isRivenFile(found.path)) return undefined;
-        if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
-          return undefined;
+        const isRiven = isRivenFile(found.path) || path === "riven" || path.startsWith("riven/");
+        if (withPackages && !isRiven) return undefined;
         const manifest = findUp("package.json", dirname(found.path));
         for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
         if (kind === "require-call") return { path: found.path, external: true };
@@ -322,12 +324,8 @@ function isInstalledJavaScript(path: string): boolean {
 }
 
 export function isEsModule(path: string): boolean {
-  return extname(path) === ".mjs" || (extname(path) === ".js" && packageType(dirname(path)) === "module");
-}
-
-function packageType(folder: string): unknown {
-  const manifest = findUp("package.json", folder);
-  return manifest && (JSON.parse(new TextDecoder().decode(readFileSync(manifest))) as { readonly type?: unknown }).type;
+  if (extname(path) !== ".js") return extname(path) === ".mjs";
+  return readPackage(folderWith("package.json", dirname(path))).type === "module";
 }
 
 function describe(failure: unknown): Error {

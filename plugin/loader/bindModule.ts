@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as esbuild from "esbuild";
-import { SCHEDULERS, type BoundModuleRecord } from "../../decorators/ambient.ts";
+import type { BoundModuleRecord } from "../../decorators/ambient.ts";
 import { bindReferences } from "./binding/bindReferences.ts";
 import { COMPILED_HELPERS } from "./binding/compiledHelpers.ts";
 import { Edits, identityMap } from "./binding/edits.ts";
@@ -20,7 +20,7 @@ import { writtenNames } from "./binding/renamedVariables.ts";
 import { speedUpSpread } from "./binding/speedUpSpread.ts";
 import { parseModule, type Path } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
-import { moduleNameOf, packageOf } from "./packageOf.ts";
+import { dependsOnRiven, moduleNameOf, packageOf, readPackage } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
 
 export { withCheapNames };
@@ -48,7 +48,7 @@ const HELPERS = [
   "var $rivenAmbient, $rivenBodies;",
   "function $riven() { return ($rivenAmbient ??= $rivenEnter()); }",
   'function $rivenEnter() { const key = globalThis.Symbol.for("riven.ambient"); if (!globalThis[key]?.isLoaded) $rivenInstall();',
-  "globalThis[key].boundModules.push(...$rivenRecords()); return globalThis[key]; }",
+  "globalThis[key].boundModules.push($rivenRecord()); return globalThis[key]; }",
   `function $rivenInstall() { ${COMPILED_HELPERS} }`,
 ].join(" ");
 
@@ -74,18 +74,8 @@ const dependents = new Map<string, boolean>();
 function isLibraryFile(file: string): boolean {
   const folder = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
   if (folder === undefined) return isRivenFile(file);
-  if (!dependents.has(folder)) dependents.set(folder, dependsOnRiven(folder));
+  if (!dependents.has(folder)) dependents.set(folder, dependsOnRiven(readPackage(folder)));
   return dependents.get(folder) !== true;
-}
-
-export function dependsOnRiven(folder: string): boolean {
-  try {
-    const text = readFileSync(join(folder, "package.json"), "utf8").replace(/^\uFEFF/, "");
-    const { dependencies, peerDependencies } = JSON.parse(text) as { readonly [key: string]: object | undefined };
-    return "riven" in { ...dependencies, ...peerDependencies };
-  } catch {
-    return false; // a folder such as `.cache` has no manifest
-  }
 }
 
 /** Tests whether a file is code of the author's project, as opposed to a library. */
@@ -129,7 +119,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   }
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
-  const epilogue = constants.finish() + state.finish() + recordModule(file, edits.source, constants.names);
+  const epilogue = constants.finish() + state.finish() + recordModule(file, constants.names);
   const map = mapOf(edits, file, url);
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
@@ -138,22 +128,14 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   };
 }
 
-const MAY_SCHEDULE = new RegExp(["async", "timers", ...SCHEDULERS].join("|"));
-
 /**
  * Returns the function by which the runtime knows that a module's timers are bound; see `RoleSchema.boundDeclarations`.
  * It is hoisted, because a bundle may start its system before its end.
  */
-function recordModule(file: string, source: string, names: readonly string[]): string {
+function recordModule(file: string, names: readonly string[]): string {
   const isCompiled = !/\.[cm]?tsx?$/.test(file);
-  const describe = (): BoundModuleRecord => ({
-    module: moduleNameOf(file),
-    names,
-    package: packageOf(file),
-    isCompiled,
-  });
-  const records = MAY_SCHEDULE.test(source) ? [describe()] : [];
-  return `;function $rivenRecords() { return ${JSON.stringify(records)}; }`;
+  const record: BoundModuleRecord = { module: moduleNameOf(file), names, package: packageOf(file).name, isCompiled };
+  return `;function $rivenRecord() { return ${JSON.stringify(record)}; }`;
 }
 
 /** Returns JavaScript with an inline source map, which is empty for a module with errors. */

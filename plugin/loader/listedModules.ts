@@ -2,13 +2,12 @@
  * Decides which modules of an application are bound: the generated ones, and those that a build lists. All others stay
  * as they are. Where no build can tell which code the roles run, every module is bound.
  */
-import { readFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { readManifest, type BuildManifest } from "../../decorators/manifest.ts";
-import { dependsOnRiven, isProjectModule } from "./bindModule.ts";
+import { isProjectModule } from "./bindModule.ts";
 import { findOutputFolders, OUTPUT_FOLDER } from "./findSources.ts";
-import { folderWith } from "./folderWith.ts";
-import { packageOf } from "./packageOf.ts";
+import { folderWith, installedFolder } from "./folderWith.ts";
+import { dependsOnRiven, packageOf, readPackage, stemOf } from "./packageOf.ts";
 
 /** The absolute paths of the listed modules, with any extension. */
 export type ListedModules = readonly string[] | "all";
@@ -22,24 +21,22 @@ export function needsBinding(file: string, list: (root: string) => ListedModules
   const root = folderWith("package.json", process.cwd());
   if (root === undefined || !isSearched(file, root) || basename(dirname(file)) === OUTPUT_FOLDER) return true;
   const listed = list(root);
-  return listed === "all" || listed.some((module) => stemOf(module) === stemOf(file));
+  return listed === "all" || listed.some((module) => stemOf(module) === stemOf(resolve(file)));
 }
 
 /** Tests for a module of a package, outside the folders that a search for builds skips. */
 function isSearched(file: string, root: string): boolean {
   const path = relative(root, file);
   if (isAbsolute(path) || path.split(sep).some((name) => name === "node_modules" || name.startsWith("."))) return false;
-  return packageOf(file) === packageOf(join(root, "package.json"));
-}
-
-/** tsx may append a query to the extension. */
-function stemOf(file: string): string {
-  return resolve(file).replace(/\.[cm]?[jt]sx?(?:(?:\?|%3F).*)?$/, "");
+  return packageOf(file).name === packageOf(join(root, "package.json")).name;
 }
 
 /** @param manifests One for each protocol of the package. It is undefined if the protocol has errors. */
 export function bindsAll(root: string, manifests: Iterable<Partial<BuildManifest> | undefined>): boolean {
-  if (importsProtocols(root)) return true;
+  // The role of another package may run the application's callbacks.
+  const { dependencies, devDependencies } = readPackage(root);
+  const installed = Object.keys({ ...dependencies, ...devDependencies }).map((name) => installedFolder(name, root));
+  if (installed.map(readPackage).some(dependsOnRiven)) return true;
   let isEmpty = true;
   for (const manifest of manifests) {
     if (manifest === undefined || manifest.runsUnlistedCode === true) return true;
@@ -54,16 +51,6 @@ export function maySimulate(text: string): boolean {
     /["']riven\/testing["']/.test(text) &&
     /\b(?:verifySystem|replay|shrinkViolation|explainCounterexample)\b/.test(text)
   );
-}
-
-/** The role of another package may run the application's callbacks. */
-function importsProtocols(root: string): boolean {
-  const text = readFileSync(join(root, "package.json"), "utf8").replace(/^\uFEFF/, "");
-  const { dependencies, devDependencies } = JSON.parse(text) as { readonly [key: string]: object | undefined };
-  return Object.keys({ ...dependencies, ...devDependencies }).some((name) => {
-    const installed = join("node_modules", name);
-    return dependsOnRiven(join(folderWith(installed, root) ?? root, installed));
-  });
 }
 
 /**

@@ -1,26 +1,51 @@
+/** Reads `package.json` files, and names modules in terms that survive compilation. */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
+export interface PackageJson {
+  readonly name?: string;
+  readonly version?: string;
+  readonly type?: string;
+  readonly exports?: unknown;
+  readonly imports?: unknown;
+  readonly dependencies?: object;
+  readonly devDependencies?: object;
+  readonly peerDependencies?: object;
+}
+
+export function readPackage(folder: string | undefined): PackageJson {
+  if (folder === undefined) return {};
+  try {
+    return { ...JSON.parse(readFileSync(join(folder, "package.json"), "utf8").replace(/^\uFEFF/, "")) } as PackageJson;
+  } catch {
+    return {}; // most folders have none, and Node reports a malformed one
+  }
+}
+
 /**
- * Names the package that contains a file. A source and its compiled form have the same package, so the compiler and
+ * Reads the package that contains a file. A source and its compiled form have the same package, so the compiler and
  * the loaders agree on it. A manifest without a name, such as `dist/cjs/package.json`, only sets a module format.
  */
-export function packageOf(file: string): string | undefined {
+export function packageOf(file: string): PackageJson {
   const folder = dirname(file);
-  if (folder === file) return undefined;
-  return nameIn(join(folder, "package.json")) ?? packageOf(folder);
+  const found = readPackage(folder);
+  return found.name !== undefined || folder === dirname(folder) ? found : packageOf(folder);
 }
 
-/** Names a module as its source and its compiled form have in common. tsx may append a query to the extension. */
+export function dependenciesOf({ dependencies, peerDependencies }: PackageJson): readonly string[] {
+  return Object.keys({ ...dependencies, ...peerDependencies });
+}
+
+/** Such a package may contain protocol code. */
+export function dependsOnRiven(manifest: PackageJson): boolean {
+  return dependenciesOf(manifest).includes("riven");
+}
+
+/** Removes a module's extension, to which tsx may have appended a query. */
+export function stemOf(file: string): string {
+  return file.replace(/\.[cm]?[jt]sx?(?:(?:\?|%3F).*)?$/, "");
+}
+
 export function moduleNameOf(file: string): string {
-  return basename(file.replace(/\.[cm]?[jt]sx?(?:(?:\?|%3F).*)?$/, ""));
-}
-
-function nameIn(manifest: string): string | undefined {
-  try {
-    const { name } = JSON.parse(readFileSync(manifest, "utf8").replace(/^\uFEFF/, "")) as { readonly name?: unknown };
-    return typeof name === "string" ? name : undefined;
-  } catch {
-    return undefined; // most folders have no manifest
-  }
+  return basename(stemOf(file));
 }

@@ -4,8 +4,8 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { packageOf } from "../../loader/packageOf.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { analyseProject } from "../../frontend/read/analyseRoles.ts";
 import { isReference, isWrapper, referencedSymbol } from "../../frontend/syntax/references.ts";
@@ -167,15 +167,9 @@ function describeForeign({ fileName, flags, isDeclarationFile, text }: ts.Source
   if ((flags & ts.NodeFlags.JsonFile) !== 0) return [text.replaceAll(/("(?:\\.|[^"\\])*")|\s+/g, "$1")];
   if (!isDeclarationFile) return [];
   const read = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "");
-  const manifestOf = (path: string): { readonly name?: string; readonly version?: string } => {
-    const folder = posix.dirname(path);
-    const json = read(posix.join(folder, "package.json")).replace(/^\uFEFF/, "");
-    const manifest = JSON.parse(json || "{}") as { readonly name?: string };
-    return manifest.name !== undefined || folder === path ? manifest : manifestOf(folder);
-  };
   // The name of a module's symbol is its path, which differs between machines.
   const member = name.startsWith('"') ? "" : name;
-  if (PLATFORM.test(manifestOf(fileName).name ?? "")) return [member];
+  if (PLATFORM.test(packageOf(fileName).name ?? "")) return [member];
   const code = fileName.replace("/node_modules/@types/", "/node_modules/").replace(/\.d\.([cm]?)ts$/, ".$1js");
-  return [member, read(code), code.includes("/node_modules/") ? manifestOf(code).version : undefined];
+  return [member, read(code), code.includes("/node_modules/") ? packageOf(code).version : undefined];
 }

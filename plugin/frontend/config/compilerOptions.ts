@@ -1,8 +1,8 @@
 /** The compiler options with which Riven reads a project, given those that the project declares. */
-import { join } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
 import { cached } from "../../model/lookUp.ts";
-import { folderWith } from "../../loader/folderWith.ts";
+import { folderWith, installedFolder } from "../../loader/folderWith.ts";
+import { readPackage } from "../../loader/packageOf.ts";
 import { programLike } from "./programLike.ts";
 
 /** The options of a project without a `tsconfig.json`. */
@@ -28,11 +28,7 @@ export function optionsForAnalysis(declared: CompilerOptions, root: string): Com
 
 /** Reads the major version of the TypeScript that is installed for a folder. */
 export function installedTypeScript(folder: string): number | undefined {
-  const manifest = "node_modules/typescript/package.json";
-  const owner = folderWith(manifest, folder);
-  if (owner === undefined) return undefined;
-  const read = ts.readConfigFile(join(owner, manifest), (file) => ts.sys.readFile(file));
-  const major = Number.parseInt(String((read.config as { readonly version?: unknown }).version), 10);
+  const major = Number.parseInt(readPackage(installedFolder("typescript", folder)).version ?? "", 10);
   return Number.isNaN(major) ? undefined : major;
 }
 
@@ -75,9 +71,7 @@ export function needsMtsInCommonJs(options: CompilerOptions): boolean {
 export function emitsCommonJs(options: CompilerOptions, folder: string | undefined): boolean {
   if (options[HAS_FORMATS] !== true || folder === undefined) return options.module === ts.ModuleKind.CommonJS;
   const owner = folderWith("package.json", folder);
-  const read =
-    owner === undefined ? undefined : ts.readConfigFile(join(owner, "package.json"), (file) => ts.sys.readFile(file));
-  return read !== undefined && (read.config as { readonly type?: unknown }).type !== "module";
+  return owner !== undefined && readPackage(owner).type !== "module";
 }
 
 /** The key under which the analysis options record the project's own strictness, if that is lower. */

@@ -2,10 +2,9 @@
  * Finds the functions that a compiled package may have declared as `pure`. Its declaration file does not say so, but a
  * function that is not pure ignores its workers. The workers load such a package whole.
  */
-import { dirname, join } from "node:path";
 import { ts } from "ts-morph";
+import { dependsOnRiven, packageOf } from "../../loader/packageOf.ts";
 import type { CallGraph } from "../ahead/callGraph.ts";
-import { folderWith } from "../../loader/folderWith.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { foreignNameOf, packageOfName } from "./foreignNames.ts";
 import { returnsPromise } from "./checkOperands.ts";
@@ -24,7 +23,7 @@ export function findCompiledPure(graph: CallGraph, use: ts.Expression, declarati
   const isNamed = foreign?.module !== undefined && foreign.path.length > 0 && foreign.path.every(isIdentifier);
   if (!isNamed || packageOfName(foreign) === undefined || foreign.module === RIVEN) return undefined;
   const isAsync = returnsPromise(graph.checker, use);
-  return dependsOnRiven(declaration.getSourceFile().fileName)
+  return dependsOnRiven(packageOf(declaration.getSourceFile().fileName))
     ? { module: foreign.module, name: foreign.path.join("."), isAsync }
     : undefined;
 }
@@ -41,15 +40,4 @@ export function importOf({ module, name }: CompiledPure, index: number): { state
 
 function isIdentifier(name: string): boolean {
   return /^[A-Za-z_$][\w$]*$/.test(name);
-}
-
-function dependsOnRiven(file: string): boolean {
-  const folder = folderWith("package.json", dirname(file));
-  if (folder === undefined) return false;
-  const manifest = ts.readConfigFile(join(folder, "package.json"), (path) => ts.sys.readFile(path)).config as {
-    readonly [list: string]: object | undefined;
-  };
-  // A manifest without a name only sets the format of a folder.
-  if (manifest["name"] === undefined && dirname(folder) !== folder) return dependsOnRiven(folder);
-  return RIVEN in { ...manifest["dependencies"], ...manifest["peerDependencies"] };
 }

@@ -29,8 +29,11 @@ export function foreignNameOf(graph: CallGraph, expression: ts.Expression): Exte
 
 /** Returns the package of a name, such as `@noble/curves`. Returns undefined for a global and for a module of Node. */
 export function packageOfName(name: ExternalName | undefined): string | undefined {
-  if (name?.module === undefined || isBuiltin(name.module) || name.module.startsWith(".")) return undefined;
-  return /^(?:@[^/]+\/)?[^/]+/.exec(name.module)?.[0];
+  return packageNamedBy(name?.module ?? "");
+}
+
+export function packageNamedBy(specifier: string): string | undefined {
+  return isBuiltin(specifier) || specifier.startsWith(".") ? undefined : /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0];
 }
 
 /** Returns the module specifier of an import or a re-export, given any of its parts. */

@@ -6,6 +6,7 @@ import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { folderWith } from "../../loader/folderWith.ts";
+import { readPackage, stemOf } from "../../loader/packageOf.ts";
 import { evaluationOrder, loadedBy } from "../desugar/modules.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { modulesLoaded } from "./modulesReached.ts";
@@ -48,7 +49,6 @@ export function packageEntries(open: OpenProject): readonly ts.SourceFile[] {
 
 /** Tests whether a specifier spells out its file, so that no manifest and no option takes part in resolving it. */
 export function isByPath({ importer, specifier, file }: Load): boolean {
-  const stemOf = (path: string): string => path.replace(/\.[cm]?[jt]sx?$/, "");
   const [path, stem] = [posix.join(posix.dirname(importer.fileName), specifier), stemOf(file.fileName)];
   if (!ts.isExternalModuleNameRelative(specifier)) return false;
   return stem === stemOf(path) || (stem === posix.join(path, "index") && !existsSync(posix.join(path, "package.json")));
@@ -82,20 +82,8 @@ export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
 function hasConditions(folder: string | undefined): boolean {
   const isCondition = ([key, target]: readonly [string, unknown]): boolean =>
     !/^[.#]/.test(key) || typeof target !== "string";
-  const { exports, imports } = manifestOf(folder);
+  const { exports, imports } = readPackage(folder);
   return [exports, imports].some((map) => map instanceof Object && Object.entries(map).some(isCondition));
-}
-
-interface Manifest {
-  readonly exports?: unknown;
-  readonly imports?: unknown;
-  readonly dependencies?: object;
-  readonly peerDependencies?: object;
-}
-
-export function manifestOf(folder: string | undefined): Manifest {
-  const file = folder && ts.readConfigFile(posix.join(folder, "package.json"), (path) => ts.sys.readFile(path));
-  return (file ? file.config : {}) as Manifest;
 }
 
 function resolveInNode(specifier: string, importer: string): string | undefined {

@@ -47,7 +47,7 @@ export class HotCalls {
   readonly #calls = new Map<ts.CallExpression, { share: number; stacks: Set<ProfiledStack> }>();
   readonly #callers = new Map<FunctionWithBody, Set<ts.CallExpression>>();
   readonly #sampled = new Set<ts.Node | undefined>();
-  readonly #packageOf = memoise((file: ts.SourceFile) => packageOf(file.fileName)?.replace(/^@types\//, ""));
+  readonly #packageOf = memoise((file: ts.SourceFile) => packageOf(file.fileName).name?.replace(/^@types\//, ""));
 
   /** @param scripts The modules that only drive the application. */
   constructor(
@@ -123,7 +123,7 @@ export class HotCalls {
     const packages = new Map<string, string | undefined>();
     for (const stack of stacks) {
       const file = stack.functions[0]?.file ?? "";
-      const name = file.includes("/node_modules/") ? cached(packages, file, () => packageOf(file)) : undefined;
+      const name = file.includes("/node_modules/") ? cached(packages, file, () => packageOf(file).name) : undefined;
       if (name !== undefined) cached(byPackage, name, () => []).push(stack);
     }
     const sampled = [...this.#sampled].flatMap((code) => (code === undefined ? [] : callsIn(code)));

@@ -16,12 +16,12 @@ import { SearchedCode } from "../read/searchedCode.ts";
  */
 export function timerDeclarations(open: OpenProject, role: DecoratedClass): readonly BoundDeclaration[] {
   const code = new SearchedCode(open.cache?.search ?? searchAnew);
-  const ownPackage = packageOf(role.node.getSourceFile().getFilePath());
+  const ownPackage = packageOf(role.node.getSourceFile().getFilePath()).name;
   const units = roleCode(role, code).units.filter((unit) => code.find(unit, "is a scheduler", isScheduler).length > 0);
   return units.map((unit) => {
     const file = unit.getSourceFile().getFilePath();
     const name = topLevelName(unit);
-    const itsPackage = packageOf(file);
+    const itsPackage = packageOf(file).name;
     return {
       module: moduleNameOf(file),
       ...(name !== undefined && { name }),

@@ -2,6 +2,7 @@
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { packageNamedBy } from "../inPlace/foreignNames.ts";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { findSources } from "../../loader/findSources.ts";
 import { folderWith } from "../../loader/folderWith.ts";
@@ -14,11 +15,6 @@ import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 
 /** A parser would take ten times as long. A match in a comment only makes the check read one more module. */
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)/g;
-
-/** Returns `@noble/curves` for `@noble/curves/ed25519`, and undefined for a path and for a module of Node. */
-export function packageNamedBy(specifier: string): string | undefined {
-  return isBuiltin(specifier) ? undefined : /^(?:@[^/]+\/)?\w[^/]*/.exec(specifier)?.[0];
-}
 
 export function textOf({ unsaved, program }: OpenProject, path: string): string {
   return unsaved?.get(path) ?? program.getSourceFile(path)?.text ?? ts.sys.readFile(path) ?? "";

@@ -9,6 +9,8 @@
  */
 import { posix } from "node:path";
 import type { ts } from "ts-morph";
+import { installedFolder } from "../../loader/folderWith.ts";
+import { dependenciesOf, readPackage } from "../../loader/packageOf.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
@@ -20,7 +22,7 @@ import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { importersOf, openModules, textOf } from "./applicationModules.ts";
 import { findSettings } from "./findSettings.ts";
-import { dependenciesOf, installedWith } from "./installedWith.ts";
+import { installedWith } from "./installedWith.ts";
 import { ofImport } from "./origins.ts";
 
 export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
@@ -36,7 +38,7 @@ export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
   const installed = new Set(imported.flatMap(([name, importer]) => installedWith(name, importer)));
   const readsTypes = (name: string, importer: string): boolean => {
     // A plugin such as `moment-timezone` exports the package on which it is built.
-    const bases = dependenciesOf(name, importer);
+    const bases = dependenciesOf(readPackage(installedFolder(name, importer)));
     return installed.has(name) || (bases.length > 0 && bases.every((base) => installed.has(base)));
   };
   return findSettings(openModules(open, application, readsTypes), new Set(threads)).map(({ node, origin }) =>

@@ -2,9 +2,8 @@
 import { ts } from "ts-morph";
 import { projectFile } from "../desugar/modules.ts";
 import { isAccess, isDynamicImport } from "../desugar/nodes.ts";
-import { specifierAround } from "../inPlace/foreignNames.ts";
+import { packageNamedBy, specifierAround } from "../inPlace/foreignNames.ts";
 import { isReference, isWrapper, referencedSymbol } from "../syntax/references.ts";
-import { packageNamedBy } from "./applicationModules.ts";
 
 export interface Origin {
   readonly package: string;

@@ -4,9 +4,9 @@ import { Node, ts } from "ts-morph";
 import { CONTINUATION_ROWS } from "../../core/library/continuationModels.ts";
 import { canonicalName, findRow } from "../../core/library/table.ts";
 import { folderWith } from "../../loader/folderWith.ts";
-import { isByPath, listLoads, manifestOf, type Load } from "../project/loads.ts";
+import { dependsOnRiven, readPackage } from "../../loader/packageOf.ts";
+import { isByPath, listLoads, type Load } from "../project/loads.ts";
 import { externalName } from "../syntax/externalName.ts";
-import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
@@ -77,8 +77,7 @@ function checkPackages(loads: readonly Load[], { open, roles, find, report }: Ch
   const unbound = new Set(loads.filter((load) => !isByPath(load)).map(({ file }) => packageOf(file.fileName)));
   for (const { role } of roles) unbound.delete(packageOf(role.node.getSourceFile().getFilePath()));
   for (const folder of unbound) {
-    const { dependencies, peerDependencies } = manifestOf(folder);
-    if (folder === undefined || RIVEN in { ...dependencies, ...peerDependencies }) continue;
+    if (folder === undefined || dependsOnRiven(readPackage(folder))) continue;
     const use = find("needs a loader", needsLoader).find(
       (node) => packageOf(node.getSourceFile().getFilePath()) === folder,
     );

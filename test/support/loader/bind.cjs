@@ -7,7 +7,9 @@ const { pathToFileURL } = require("node:url");
 const root = join(__dirname, "../../..");
 const file = join(root, "plugin/loader/bindModule.ts");
 const parts = readdirSync(join(root, "plugin/loader/binding")).map((name) => join(root, "plugin/loader/binding", name));
-const others = ["decorators/ambient.ts", "plugin/loader/sourceMaps.ts"].map((name) => join(root, name));
+const others = ["decorators/ambient.ts", "plugin/loader/sourceMaps.ts", "plugin/loader/packageOf.ts"].map((name) =>
+  join(root, name),
+);
 const source = [file, ...parts, ...others].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */

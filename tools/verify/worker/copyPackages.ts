@@ -32,7 +32,7 @@ export async function copyPackages(imported: readonly string[], outfile: string)
   const files = new Set(imported.filter((file) => /\.[cm]?js$/.test(file) && isOfPackage(file)));
   const share = (file: string, reason: string): void => {
     files.delete(file);
-    const name = packageOf(file) ?? file;
+    const name = packageOf(file).name ?? file;
     if (!shared.has(name)) shared.set(name, reason);
   };
 
@@ -51,7 +51,7 @@ export async function copyPackages(imported: readonly string[], outfile: string)
         const exported: unknown = native(path);
         const file = native.resolve(path);
         if (file.endsWith(".node")) share(file, "It is a native addon.");
-        else if (!isBuiltin(file) && !file.endsWith(".json") && packageOf(file) !== "riven")
+        else if (!isBuiltin(file) && !file.endsWith(".json") && packageOf(file).name !== "riven")
           share(file, "It is loaded by a `require` that a bundler cannot follow.");
         return exported;
       };
@@ -80,7 +80,7 @@ export function isModuleApi(name: string): boolean {
 
 /** The author's bundle contains the packages that depend on Riven, and all processes must share Riven itself. */
 function isOfPackage(file: string): boolean {
-  return !isProjectModule(file) && packageOf(file) !== "riven";
+  return !isProjectModule(file) && packageOf(file).name !== "riven";
 }
 
 /** One bundle holds all packages, because two of them may depend on a third. */

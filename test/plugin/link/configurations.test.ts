@@ -47,11 +47,7 @@ it("finds the files that TypeScript reads", () => {
 it("makes the threads' program stale after an edit of a base", async () => {
   const cache = join(root, "cache");
   mkdirSync(cache);
-  await cacheWorker(
-    { roles: [shop], rewritten: undefined },
-    { outfile: join(cache, "w.mjs"), conditions: [] },
-    false,
-  );
+  await cacheWorker({ roles: [shop], rewritten: undefined }, { outfile: join(cache, "w.mjs"), conditions: [] }, false);
   const manifest = readManifest(cache);
   expect(manifest && listChanges(manifest, cache)).toEqual([]);
   setBase(false);

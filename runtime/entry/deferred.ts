@@ -46,7 +46,7 @@ export async function service<R extends object, Arguments extends readonly unkno
   const target = role as unknown as NodeClass;
   const isRemote = "cluster" in options && (options.cluster as unknown) !== undefined;
   if (isRemote) return (await DEFERRED.clusterService.load()).connectToService(target, options);
-  return (await DEFERRED.service.load()).startService(target, options as ThreadOptions);
+  return (await DEFERRED.service.load()).startService(target, options);
 }
 
 /** Makes `args` required if the constructor has a required parameter. */

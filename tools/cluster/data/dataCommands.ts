@@ -2,7 +2,19 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { type ClusterFile, type ClusterProcess, type Deployment, deployAwayFromServers, diskFiles, placeProcesses, type ProcessRecord, type Program, readClusterFile, readProcessRecord, temporaryDirectory } from "../../../runtime/index.ts";
+import {
+  type ClusterFile,
+  type ClusterProcess,
+  type Deployment,
+  deployAwayFromServers,
+  diskFiles,
+  placeProcesses,
+  type ProcessRecord,
+  type Program,
+  readClusterFile,
+  readProcessRecord,
+  temporaryDirectory,
+} from "../../../runtime/index.ts";
 import { SIGNALS } from "../heldSignals.ts";
 import { type Changes, describeChanges, DRY_RUN, fitData, type FitOptions, FITS_ALREADY } from "./fitData.ts";
 import { copyWholeSystem, gather, type Gathered, scatter } from "./transfer.ts";

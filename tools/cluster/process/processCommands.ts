@@ -1,5 +1,23 @@
 /** The commands that `riven` and every bundle have in common. A bundle contains this file, but not the compiler. */
-import { type ClusterAccess, type AccessOptions, identityOf, type LogicalAddress, BackPressure, certifiedId, initCluster, type Log, Clients, openOperator, type ProcessStatus, type Program, queryCluster, Relay, replaceProcesses, SUFFIX_MARK, requireReachable } from "../../../runtime/index.ts";
+import {
+  type ClusterAccess,
+  type AccessOptions,
+  identityOf,
+  type LogicalAddress,
+  BackPressure,
+  certifiedId,
+  initCluster,
+  type Log,
+  Clients,
+  openOperator,
+  type ProcessStatus,
+  type Program,
+  queryCluster,
+  Relay,
+  replaceProcesses,
+  SUFFIX_MARK,
+  requireReachable,
+} from "../../../runtime/index.ts";
 import type { Result } from "../result.ts";
 
 export interface RelayOptions extends Program, AccessOptions {

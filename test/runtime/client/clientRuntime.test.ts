@@ -36,3 +36,16 @@ it("fails a call without a deadline if the fragments of its reply cannot be merg
   held.events.receive(new MessageList([piece]));
   await expect(reply).rejects.toThrow(OutcomeUnknown);
 });
+
+it("is settled once the calls that were pending have ended, whatever has begun since", async () => {
+  const count = (): Promise<unknown> => held.client.ask(Store, "store-1", "count", undefined).catch(() => undefined);
+  const first = count();
+  const onSettled = jest.fn();
+  const settled = held.client.settled().then(onSettled);
+  void count();
+  await new Promise<void>(nextTurn);
+  expect(onSettled).not.toHaveBeenCalled();
+  held.events.receive(new MessageList([toClient(replyHandler("count"), { value: 1 }, { ask: held.sent[0]?.ask })]));
+  await settled;
+  expect(await first).toBe(1);
+});

@@ -36,6 +36,7 @@ export { type NamedImport, findImport, hasDecorator } from "./frontend/project/s
 export { isolationOffers } from "./frontend/offerIsolation.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
+export { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
 export { compilerOptionsIn, hasRoles, openProject } from "./frontend/project/openProject.ts";
 export { isOfLanguage } from "./fixes/checkFix.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";

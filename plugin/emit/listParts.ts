@@ -8,6 +8,7 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { PartName } from "../link/entries.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { isStored, type Protocol, type Role } from "../model/protocol.ts";
+import { continuesIn } from "./routing/continuesIn.ts";
 import type { ProgramSources } from "./source/sources.ts";
 
 /** Returns undefined if no plan restricts a system to the classes that the compiler has analysed. */
@@ -21,8 +22,10 @@ export function listParts(
   if (rewrite.roles.length === 0 || schema === undefined) return undefined;
   const components = rewrite.roles.flatMap((role) => role.components);
   const hasPromises = protocol.roles.some(({ isPort }) => isPort) || [...sources.modules].some(mayReachScheduler);
-  const hasCuts = components.some(({ forwards }) => forwards.some(({ handOff }) => handOff !== undefined));
-  const continues = hasPromises || hasCuts || servers.some((role) => mayRunUnseenCode(role, schema));
+  const mayContinue = (role: Role): boolean =>
+    runsUnseenCode(role, schema) ||
+    components.some((component) => component.role === role.name && continuesIn(role, component) !== false);
+  const continues = hasPromises || servers.some(mayContinue);
   const stores =
     hasJournals(protocol, sources) ||
     servers.some(({ name, fields }) => fields.some(isStored) || hasEntries(schema.roles[name]?.durable));
@@ -38,14 +41,12 @@ export function listParts(
   return (Object.keys(needs) as PartName[]).filter((name) => needs[name]);
 }
 
-/** Such code may start timers: that of an opaque handler, of an isolated entry, or of an argument. */
-function mayRunUnseenCode({ name, opaque, handlers, omitted, isService }: Role, schema: ProtocolSchema): boolean {
+/** The code of an isolated entry, or of an argument, may start timers. */
+function runsUnseenCode({ name, isService }: Role, schema: ProtocolSchema): boolean {
   const { parameters = [], rest, isolated } = schema.roles[name] ?? {};
   // The arguments of a service are copied to its threads, so they are plain data.
   const takesCode = (parameters.length > 0 || rest !== undefined) && !isService;
-  const hasOpaqueHandler = handlers.some(({ body }) => body?.opaque.length !== 0 || body.onlyStoresFunctions);
-  const isOpaque = opaque.length > 0 || hasOpaqueHandler;
-  return isOpaque || takesCode || (omitted ?? isolated) !== undefined;
+  return takesCode || isolated !== undefined;
 }
 
 function hasNamedTimers({ fields, handlers }: Role): boolean {

@@ -10,11 +10,13 @@ import { lookupsOfFolder } from "./lookups.ts";
 /**
  * @param mustBeAnalysed Writes nothing, and returns false, if the program has a source that the build has not seen. A
  *   new `helper.ts` beside `helper/index.ts` changes no digest.
+ * @param checkApplication Throws if the application configures a package of the threads. Returns the files that it may have read.
  */
 export async function cacheWorker(
   modules: WorkerModules,
   { outfile, conditions }: { readonly outfile: string; readonly conditions: readonly string[] },
   mustBeAnalysed: boolean,
+  checkApplication?: () => Promise<readonly string[]>,
 ): Promise<boolean> {
   const output = modules.rewritten && dirname(modules.rewritten);
   // An edit of a module that only declares types changes the schema, and so needs a build too.
@@ -32,7 +34,9 @@ export async function cacheWorker(
     writeProgram(program, options);
     const configuration = [...new Set(program.inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);
     const manifest = recordInputs([...program.inputs, ...program.lookups, ...configuration, ...analysed], begun);
-    writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify(manifest));
+    const application = program.lookups.some(isOfPackage) ? await checkApplication?.() : undefined;
+    const { inputs: read } = recordInputs(application ?? [], begun);
+    writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify({ ...manifest, configuration: read }));
     for (const file of [`${name}.map`, name, MANIFEST_FILE])
       renameSync(join(draft, file), join(dirname(outfile), file));
     return true;
@@ -51,11 +55,16 @@ export function isBuilt(module: string, output: string, cache: string): boolean 
   const manifest = readManifest(output);
   const isWhole = manifest?.outputs?.every((name) => existsSync(join(output, name))) === true;
   const previous = readManifest(cache);
-  const changed = previous === undefined ? [] : listChanges(previous, cache);
+  // An edit of the application needs only its check.
+  const changed = previous === undefined ? [] : listChanges({ ...previous, configuration: {} }, cache);
   const covered = filesOfBuild(output);
   // The manifest of a build would miss a new version of a package.
   const isCovered = (path: string): boolean => covered.includes(path) || dirname(path) === output;
   return isWhole && isCurrent(manifest, output) && [module, ...changed].every(isCovered);
+}
+
+function isOfPackage(lookup: string): boolean {
+  return basename(lookup) === "package.json" && basename(dirname(lookup)) !== "riven";
 }
 
 /** Lists the absolute paths of a build's manifest, and of the files that it names. */

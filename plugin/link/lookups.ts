@@ -1,7 +1,7 @@
 /** Lists the files that decide what a program holds, although they are no part of it. Many of them do not exist. */
 import { existsSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { join, resolve } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import { withAncestors } from "../../decorators/manifest.ts";
 import { withBaseConfigs } from "./configurations.ts";
 
@@ -12,7 +12,7 @@ const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"
  * by changing such a link, and leaves the earlier files in place.
  */
 export function lookupsOfImport(specifier: string, folder: string): readonly string[] {
-  if (isBuiltin(specifier)) return [];
+  if (isBuiltin(specifier) || isAbsolute(specifier)) return [];
   if (specifier.startsWith(".")) {
     const path = resolve(folder, specifier);
     const stems = /\.[cm]?[jt]sx?$/.test(path) ? [path.replace(/\.\w+$/, "")] : [path, join(path, "index")];

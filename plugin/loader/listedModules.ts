@@ -2,10 +2,11 @@
  * Decides which modules of an application are bound: the generated ones, and those that a build lists. All others stay
  * as they are. Where no build can tell which code the roles run, every module is bound.
  */
+import { readFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { readManifest, type BuildManifest } from "../../decorators/manifest.ts";
 import { isProjectModule } from "./bindModule.ts";
-import { findOutputFolders, OUTPUT_FOLDER } from "./findSources.ts";
+import { findOutputFolders, findSources, OUTPUT_FOLDER } from "./findSources.ts";
 import { folderWith, installedFolder } from "./folderWith.ts";
 import { dependsOnRiven, packageOf, readPackage, stemOf } from "./packageOf.ts";
 
@@ -45,12 +46,23 @@ export function bindsAll(root: string, manifests: Iterable<Partial<BuildManifest
   return isEmpty;
 }
 
-/** Tests for a module that may start the simulator, whose hosts also run the drivers and invariants of tests. */
-export function maySimulate(text: string): boolean {
-  return (
-    /["']riven\/testing["']/.test(text) &&
-    /\b(?:verifySystem|replay|shrinkViolation|explainCounterexample)\b/.test(text)
-  );
+/** Tests whether one of some modules may start the simulator, whose hosts also run the drivers and invariants of tests. */
+export function maySimulate(files: readonly string[]): boolean {
+  return files.some((file) => {
+    const text = textOf(file);
+    return (
+      /["']riven\/testing["']/.test(text) &&
+      /\b(?:verifySystem|replay|shrinkViolation|explainCounterexample)\b/.test(text)
+    );
+  });
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, "utf8");
+  } catch {
+    return ""; // such as the temporary copy of a bundler's configuration, which is gone
+  }
 }
 
 /**
@@ -60,7 +72,7 @@ export function maySimulate(text: string): boolean {
 export function listBuiltModules(root: string): ListedModules {
   const folders = findOutputFolders(root);
   const manifests = folders.flatMap((folder) => readManifest(folder) ?? []);
-  if (bindsAll(root, manifests)) return "all";
+  if (bindsAll(root, manifests) || maySimulate(findSources(root))) return "all";
   const paths = new Set(manifests.flatMap(({ inputs }) => Object.keys(inputs)));
   return folders.flatMap((folder) => [...paths].map((path) => resolve(folder, path)));
 }

@@ -33,7 +33,7 @@ export class BoundModules {
   #list(root: string): ListedModules {
     this.#manifests.clear();
     const sources = findSources(root);
-    if (sources.some((file) => maySimulate(readText(file) ?? "")) || bindsAll(root, this.#read(sources))) return "all";
+    if (maySimulate(sources) || bindsAll(root, this.#read(sources))) return "all";
     return [...this.#manifests].flatMap(([folder, { inputs }]) =>
       Object.keys(inputs).map((path) => resolve(folder, path)),
     );

@@ -7,7 +7,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import type { Trigger } from "../../decorators/markerTypes.ts";
 import type { FrozenRole } from "../state/constants/roleParts.ts";
 import type { ModuleConstant } from "../state/constants/moduleConstant.ts";
-import { MessageCodec } from "../wire/codec/messageCodec.ts";
+import type { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { DeployedReplication, SealedColumns } from "./coordinationLayout.ts";
 import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
 import type { ErrorClasses } from "./errors.ts";

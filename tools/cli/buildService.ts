@@ -1,7 +1,7 @@
 /** Does the work of `riven build` for a service that starts from its sources, and reports to standard error. */
 import { dirname, join, relative } from "node:path";
 import { coloursFor, isError, renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
-import { OUTPUT_FOLDER, relativePath, writeEmitted } from "../../plugin/internal.ts";
+import { checkPackageSettings, openProject, OUTPUT_FOLDER, relativePath, writeEmitted } from "../../plugin/internal.ts";
 import { compileCached } from "../build/compilation.ts";
 import { verifyOutput } from "../build/verifyOutput.ts";
 import { explainWriteErrors } from "./folder.ts";
@@ -20,4 +20,17 @@ export function buildService(module: string): void {
   explainWriteErrors(cwd, () => writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files));
   if (diagnostics.length > 0) log(`${rendered}\n`);
   log(describeVerdict(verified, coloursFor(false)));
+}
+
+/**
+ * Repeats the one check of a build that depends on the application's modules.
+ *
+ * @throws Error with the diagnostics.
+ */
+export function requireSharedSettings(folder: string): void {
+  const opened = openProject(folder);
+  if (opened.diagnostics !== undefined) return;
+  const diagnostics = checkPackageSettings(opened.project);
+  if (diagnostics.length > 0)
+    throw new Error(renderDiagnostics(diagnostics, sourceFiles(opened.project.root, process.cwd())));
 }

@@ -4,8 +4,9 @@
  * for a failure to standard output.
  */
 import { dirname, relative } from "node:path";
-import { withAncestors } from "../../decorators/manifest.ts";
+import { findUp, withAncestors } from "../../decorators/manifest.ts";
 import { cacheWorker, isBuilt } from "../../plugin/link/cacheWorker.ts";
+import { findSources } from "../../plugin/loader/findSources.ts";
 import { describeMissingBuild, findGenerated, isTypeScript, type ProgramJob } from "../../runtime/threads/index.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
 
@@ -19,10 +20,17 @@ try {
 async function prepare(job: ProgramJob): Promise<void> {
   const { modules, content, build, sources, outfile } = job;
   const [first = ""] = modules;
+  let hasChecked = false;
   const link = (mustBeAnalysed: boolean): Promise<boolean> => {
     const rewritten = findIndex(first, content);
     if (content !== "roles" && rewritten === undefined) throw new Error(describeMissingBuild(first));
-    return cacheWorker({ roles: modules, rewritten, build, sources }, job, mustBeAnalysed);
+    const folder = isTypeScript(first) ? dirname(rewritten === undefined ? first : dirname(rewritten)) : sources;
+    const checkApplication = async (): Promise<readonly string[]> => {
+      if (folder === undefined) return [];
+      if (!hasChecked) (await import("./buildService.ts")).requireSharedSettings(folder);
+      return findSources(dirname(findUp("package.json", folder) ?? first));
+    };
+    return cacheWorker({ roles: modules, rewritten, build, sources }, job, mustBeAnalysed, checkApplication);
   };
   if (content === "service" && isTypeScript(first)) {
     const index = findIndex(first, content);
@@ -31,6 +39,7 @@ async function prepare(job: ProgramJob): Promise<void> {
     tuneV8ForShortRuns();
     const { buildService } = await import("./buildService.ts");
     buildService(first);
+    hasChecked = true;
   }
   await link(false);
 }

@@ -1,6 +1,5 @@
 import { ts } from "ts-morph";
 import { runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
-import { usesScheduler } from "../../model/effect.ts";
 import {
   rotates,
   type Component,
@@ -37,6 +36,7 @@ import {
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { indented, printObject, printStrings } from "../text/objects.ts";
 import type { KeyCode } from "./keyCode.ts";
+import { continuesIn } from "./continuesIn.ts";
 import { printBorrows, printLending } from "./loanRoutes.ts";
 import { printOwners } from "./owners.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
@@ -157,13 +157,7 @@ function printComponent(
   const fields = role.fields.filter(
     ({ name: field, is, durable }) => durable && is.kind === "state" && members.has(field),
   );
-  const bodies = role.handlers.filter((handler) => component.handlers.includes(handler.name)).map(({ body }) => body);
-  const hasCuts = component.forwards.some(({ handOff }) => handOff !== undefined);
-  const mayContinue =
-    role.opaque.length > 0 ||
-    role.omitted !== undefined ||
-    bodies.some((body) => body?.opaque.length !== 0 || body.onlyStoresFunctions);
-  const continues = hasCuts || bodies.some(usesScheduler) ? "true" : mayContinue && '"unknown"';
+  const continues = continuesIn(role, component);
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
@@ -173,7 +167,7 @@ function printComponent(
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...(fields.length > 0 && role.observesRestart !== undefined ? ["observesRestart: true"] : []),
     ...(component.restartsAlone ? ['restart: "alone"'] : []),
-    ...(continues === false ? [] : [`continues: ${continues}`]),
+    ...(continues === false ? [] : [`continues: ${JSON.stringify(continues)}`]),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),
     ...printLending(role, component, names),

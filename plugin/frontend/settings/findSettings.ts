@@ -43,19 +43,22 @@ export function findSettings(
   const runsLater = ofThreads.filter((node) => ts.isClassLike(node) || ts.isFunctionLike(node));
   const shared = sharedBy(program, codeOf(program, runsLater, matters, isOfThreads));
 
-  const methods = ofThreads.filter((node) => ts.isMethodDeclaration(node) || isPure(node));
+  const methodOf = resolverOfMethods(program, ofThreads.filter(ts.isMethodDeclaration));
+  const isHandler: NodeTest = (node) => ts.isMethodDeclaration(node) && ts.getDecorators(node) !== undefined;
+  const handlers = ofThreads.filter((node) => isHandler(node) || isPure(node));
   const operationOf = (node: ts.Node): string | undefined =>
     ts.isCallExpression(node) && sharedOrigin(program, shared, node.expression)
       ? nameOperation(program, node)
       : undefined;
   const operations = new Set(
-    codeOf(program, methods, matters, isFunctionOfThreads).flatMap((node) => operationOf(node) ?? []),
+    codeOf(program, handlers, matters, isFunctionOfThreads, methodOf).flatMap((node) => operationOf(node) ?? []),
   );
   const loading = ofThreads.filter((node) => !isInFunction(node) && configuredBy(program, shared, node) !== undefined);
   const repeated = new Set(loading.map((node) => meaningOf(program, node)));
 
   const application = files.filter((file) => !isOfThreads(file));
-  return codeOf(program, application, (node) => !isPure(node) && !isLink(node), isFunctionOfThreads).flatMap((node) => {
+  const isOwn: NodeTest = (node) => !isPure(node) && !isLink(node) && !(isOfThreads(node) && isHandler(node));
+  return codeOf(program, application, isOwn, isFunctionOfThreads, methodOf).flatMap((node) => {
     const origin = configuredBy(program, shared, node);
     if (origin === undefined || operations.has(operationOf(node) ?? "")) return [];
     return repeated.has(meaningOf(program, node)) ? [] : [{ node, origin }];
@@ -68,6 +71,7 @@ function codeOf(
   roots: readonly ts.Node[],
   enters: NodeTest,
   follows: NodeTest,
+  methodOf?: MethodResolver,
 ): readonly ts.Node[] {
   const units = new Set(roots);
   const nodes: ts.Node[] = [];
@@ -77,8 +81,24 @@ function codeOf(
       const declaration = declarationOf(program, node);
       const statement = ts.findAncestor(declaration, (part) => !ts.isSourceFile(part) && ts.isSourceFile(part.parent));
       if (statement !== undefined && follows(statement)) units.add(statement);
+      const method = methodOf?.(node);
+      if (method !== undefined) units.add(method);
     }
   return nodes;
+}
+
+/** Returns the method that a node names, if it is one of the threads. */
+type MethodResolver = (node: ts.Node) => ts.Node | undefined;
+
+/** The names only spare the checker the members that cannot match. */
+function resolverOfMethods(program: ts.Program, methods: readonly ts.MethodDeclaration[]): MethodResolver {
+  const names = new Set(methods.map(({ name }) => name.getText()));
+  const known = new Set<ts.Node | undefined>(methods);
+  return (node) => {
+    if (!ts.isPropertyAccessExpression(node) || !names.has(node.name.text)) return undefined;
+    const declaration = program.getTypeChecker().getSymbolAtLocation(node.name)?.valueDeclaration;
+    return known.has(declaration) ? declaration : undefined;
+  };
 }
 
 function sharedBy(program: ts.Program, code: readonly ts.Node[]): Shared {
@@ -117,7 +137,7 @@ function configuredBy(program: ts.Program, shared: Shared, node: ts.Node): Origi
   const called = sharedOrigin(program, shared, node.expression);
   if (called !== undefined) return isSetting(program.getTypeChecker(), node, called.madeBy) ? called : undefined;
   const passed = isDropped(node) ? sharedOrigin(program, shared, node.arguments[0]) : undefined;
-  return passed !== undefined && changesArgument(program, node) ? passed : undefined;
+  return passed !== undefined && changesArgument(program, node, passed) ? passed : undefined;
 }
 
 function targetOf(node: ts.Node): ts.Expression | undefined {
@@ -126,11 +146,14 @@ function targetOf(node: ts.Node): ts.Expression | undefined {
   return ts.isDeleteExpression(node) ? unwrapped(node.expression) : undefined;
 }
 
-/** Holds for `addFormats(ajv)` and `Object.assign(Big, settings)`, but not for `app.use(schema)`. */
-function changesArgument(program: ts.Program, call: ts.CallExpression): boolean {
+/** Holds for `addFormats(ajv)`, `configure(Decimal)` and `Object.assign(Big, settings)`, but not for `app.use(schema)`. */
+function changesArgument(program: ts.Program, call: ts.CallExpression, passed: Origin): boolean {
   const checker = program.getTypeChecker();
   const callee = originOf(program, call.expression);
   if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, undefined);
+  const isOfAuthor = declarationOf(program, call.expression)?.getSourceFile().isDeclarationFile === false;
+  // The check does not follow a parameter, through which the author's function may configure the package itself.
+  if (isOfAuthor) return passed.madeBy === undefined && ts.isIdentifier(call.arguments[0] ?? call);
   const owner = isAccess(call.expression) ? checker.getSymbolAtLocation(call.expression.expression) : undefined;
   return owner === checker.resolveName("Object", undefined, ts.SymbolFlags.Value, false);
 }

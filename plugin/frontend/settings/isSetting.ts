@@ -22,6 +22,7 @@ export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, made
   if (signature === undefined || declaration === undefined || ts.isJSDocSignature(declaration)) return isDropped(call);
   if (checker.getTypePredicateOfSignature(signature) !== undefined || returnsArgument(checker, declaration))
     return false;
+  if (reportsThroughCallback(checker, call)) return false;
   const result = checker.getReturnTypeOfSignature(signature);
   const receiver = isAccess(call.expression) ? checker.getTypeAtLocation(call.expression.expression) : undefined;
   const isChained = receiver !== undefined && isSameKind(checker, result, receiver);
@@ -30,6 +31,14 @@ export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, made
   if (!isChained || declaration.parameters.every((parameter) => checker.isOptionalParameter(parameter))) return false;
   // What a factory makes, such as a schema, is usually immutable, and its methods return changed copies.
   return madeBy === undefined || (ts.isNewExpression(madeBy) && declaration.type?.kind === ts.SyntaxKind.ThisType);
+}
+
+/** Tests for a last argument such as `(error, result) => …`, which receives the outcome of an operation. */
+function reportsThroughCallback(checker: ts.TypeChecker, { arguments: passed }: ts.CallExpression): boolean {
+  const last = passed.at(-1);
+  const [callback] = (last && checker.getContextualType(last)?.getNonNullableType().getCallSignatures()) ?? [];
+  const first = callback?.parameters[0];
+  return first !== undefined && checker.getTypeOfSymbol(first).getNonNullableType().getProperty("stack") !== undefined;
 }
 
 /** Admits a base class, and other type arguments. A class is not of the kind of its instances, but has their symbol. */

@@ -54,6 +54,32 @@ it("makes the threads' program stale after an edit of a base", async () => {
   expect(manifest && listChanges(manifest, cache)).toEqual([join(root, "base.json")]);
 });
 
+it.each([
+  ["", 0],
+  ['import "plain";', 1],
+])(
+  "checks the application, and records its modules, only for threads that import a package (%p)",
+  async (imports, checks) => {
+    const [cache, main] = [join(root, `cache${String(checks)}`), join(root, "app/src/main.ts")];
+    writeFiles(root, {
+      "app/src/shop.ts": `${imports} export class Shop {}`,
+      "app/src/main.ts": "",
+      "node_modules/plain/index.js": "",
+    });
+    mkdirSync(cache);
+    const check = jest.fn(() => Promise.resolve([main]));
+    await cacheWorker(
+      { roles: [shop], rewritten: undefined },
+      { outfile: join(cache, "w.mjs"), conditions: [] },
+      false,
+      check,
+    );
+    writeFiles(root, { "app/src/main.ts": 'import { set } from "plain"; set();' });
+    const manifest = readManifest(cache);
+    expect([check.mock.calls.length, manifest && listChanges(manifest, cache).length]).toEqual([checks, checks]);
+  },
+);
+
 it("changes Jest's cache key after an edit of a base", () => {
   const transformer = createJestTransformer(new BuiltProtocols(() => []));
   const options = { configString: "", instrument: false, supportsStaticESM: false };

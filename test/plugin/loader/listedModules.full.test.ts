@@ -56,6 +56,9 @@ describe("riven/register", () => {
     expect(boundIn("dist", ".js")).toEqual(["visits/protocol", "helpers/soon"]);
     expect(needsBinding(join(root, "dist/visits/rewritten/schema.js"), listBuiltModules)).toBe(true);
     expect(boundIn("lib", ".js")).toEqual(MODULES);
+    // The modules of a driver may load before the one that imports the simulator.
+    writeFiles(root, { "harness.ts": 'export { verifySystem } from "riven/testing";' });
+    expect(boundIn("src", ".ts")).toEqual(MODULES);
   });
 
   it.each([

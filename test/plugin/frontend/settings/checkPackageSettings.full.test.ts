@@ -28,6 +28,9 @@ const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependenc
   prices: ["export function total(text: string): string;", "rounding"],
   rounding: ["declare const rounding: { mode: string }; export default rounding;"],
   lodash: ["export function merge<A, B>(target: A, source: B): A & B; export function trim(text: string): string;"],
+  tokens: [
+    "export function sign(text: string): string; export function verify(text: string, done: (error: Error | null) => void): void;",
+  ],
   "tiny-invariant": ["export default function invariant(condition: unknown): asserts condition;"],
   picocolors: ["declare const pc: { green(text: string): string; red(text: string): string }; export default pc;"],
   zod: [
@@ -51,12 +54,13 @@ const SHARED = `
   export const Form = z.string();
   export const base = pino();
   export const traced = pino();
-  export function configure(): void { Decimal.set({ precision: 1 }); }`;
+  export function configure(): void { Decimal.set({ precision: 1 }); }
+  export class Money { static round(precision: number): void { Decimal.set({ precision }); } }`;
 
 const SERVICE = `
   import { Ask, pure, Service, sink } from "riven";
   import Decimal from "decimal.js"; import dayjs from "dayjs"; import { format } from "date-fns"; import { total } from "prices";
-  import invariant from "tiny-invariant"; import { trim } from "lodash"; import pc from "picocolors";
+  import invariant from "tiny-invariant"; import { trim } from "lodash"; import pc from "picocolors"; import { sign } from "tokens";
   import { base, Big, Form, markdown, traced } from "./shared.ts";
   dayjs.extend("utc");
   export const child = base.child({});
@@ -65,7 +69,7 @@ const SERVICE = `
     invariant(text !== "");
     traced.debug(text);
     return [new Decimal(text), Big(text), dayjs(text), format(text), markdown.render(text), total(text), dayjs.locale(),
-      trim(text), pc.red(text), Form.parse(text)].join();
+      trim(text), sign(text), pc.red(text), Form.parse(text)].join();
   });
   @Service() export class Prices {
     private readonly prices = new Map<string, string>();
@@ -78,6 +82,7 @@ const REFUSED = [
   ["decimal.js", 'export async function boot() { const { default: D } = await import("decimal.js"); D.set({}); }'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const Money = Decimal.set({ precision: 1 });'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const boot = () => Decimal.set({});'],
+  ["decimal.js", 'import D from "decimal.js"; function tune(of: typeof D) { of.set({}); } tune(D);'],
   ["big.js", 'import Big from "big.js"; Big.DP = 2;'],
   ["big.js", 'import Big from "big.js"; export const places = Big.DP++;'],
   ["big.js", 'import Big from "big.js"; Object.assign(Big, { DP: 2 });'],
@@ -107,7 +112,8 @@ const ACCEPTED = [
   'import invariant from "tiny-invariant"; invariant(Date.now() > 1);',
   'import { merge } from "lodash"; const options = {}; merge(options, { port: 80 });',
   'import MarkdownIt from "markdown-it"; const own = new MarkdownIt(); own.disable("link");',
-  'import { configure } from "./shared.ts";',
+  'import { configure, Money } from "./shared.ts";',
+  'import { verify } from "tokens"; verify("", (error) => console.log(error));',
 ];
 
 const SETTING = 'import Big from "big.js"; Big.DP = 2;';
@@ -160,20 +166,23 @@ describe("the settings of packages", () => {
   });
 });
 
-it("follows an editor's unsaved text, also into a function that only the application calls", () => {
-  const main = 'import "./service.ts"; import { configure } from "./shared.ts";';
-  const root = writeProject({ "src/main.ts": main });
-  const engine = new Engine();
-  const check = (): readonly string[] =>
-    engine.check(join(root, "src")).diagnostics.map(({ code, span }) => `${code} ${span.file}`);
-  try {
-    expect(check()).toEqual([]);
-    engine.setText(join(root, "src/main.ts"), `${main} configure();`);
-    expect(check()).toEqual(["RVN460 src/shared.ts"]);
-  } finally {
-    rmSync(root, { recursive: true });
-  }
-});
+it.each(["configure()", "Money.round(2)"])(
+  "follows an editor's unsaved text into %s, which only the application calls",
+  (call) => {
+    const main = 'import "./service.ts"; import { configure, Money } from "./shared.ts";';
+    const root = writeProject({ "src/main.ts": main });
+    const engine = new Engine();
+    const check = (): readonly string[] =>
+      engine.check(join(root, "src")).diagnostics.map(({ code, span }) => `${code} ${span.file}`);
+    try {
+      expect(check()).toEqual([]);
+      engine.setText(join(root, "src/main.ts"), `${main} ${call};`);
+      expect(check()).toEqual(["RVN460 src/shared.ts"]);
+    } finally {
+      rmSync(root, { recursive: true });
+    }
+  },
+);
 
 it("checks a protocol without a service only if the application starts threads", () => {
   const main = (options: string): string =>

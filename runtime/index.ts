@@ -23,7 +23,7 @@ export { type Contract, contractOf } from "./tcp/cluster/contract.ts";
 export { findConflicts, findLayoutDifference } from "./tcp/cluster/compatibility.ts";
 export { resetAmbient, runningScope } from "./host/scope/hostScope.ts";
 export { declaredMembership, deployMembership, type Membership, type Program } from "./system/membership.ts";
-export { serverInstances } from "./system/targets.ts";
+export { issuingInstances, serverInstances } from "./system/targets.ts";
 export { findAgeProblem, nextGeneration } from "./tcp/cluster/history.ts";
 export { mergePayloads } from "./parts/coordination/barriers/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./parts/durable/durability/dataDirectory.ts";
@@ -61,7 +61,6 @@ export {
 } from "./tcp/process/processDirectory.ts";
 export { takeThread } from "./state/owner.ts";
 export { type ProcessUsage, usageOf } from "./tcp/process/usage.ts";
-export { BackPressure } from "./tcp/relay/backPressure.ts";
 export { Relay } from "./tcp/relay/relay.ts";
 export { clone, printable } from "./state/plainView.ts";
 export { mergeShares, shareOf } from "./wire/routing/shares.ts";
@@ -126,7 +125,6 @@ export type { Storage } from "./host/interfaces/durablePart.ts";
 export { type TemporaryDirectory, temporaryDirectory } from "./parts/durable/storage/temporaryDirectory.ts";
 export type { DeployedRole, Deployment } from "./system/deployment.ts";
 export { type DeploymentOptions, deploy } from "./system/deploy.ts";
-export { issuingInstances } from "./system/targets.ts";
 export {
   listMisplacedEntries,
   type OwnedEntry,
@@ -135,7 +133,7 @@ export {
   ownersWithin,
   removeEntry,
 } from "./system/ownership.ts";
-export { entriesOf, isContainer } from "./state/walkReferences.ts";
+export { entriesOf, isContainer, shareContainers } from "./state/walkReferences.ts";
 export { allInvariants } from "./system/invariants.ts";
 export type {
   Choose,
@@ -197,7 +195,6 @@ export { messageOf } from "./wire/routing/variants.ts";
 export { isDate } from "./wire/codec/dates.ts";
 export { locateField, memberOf, partOf } from "./wire/routing/fieldPaths.ts";
 export { NodeReference, sendPayload } from "./system/references.ts";
-export { shareContainers } from "./state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, PREPARED_FILE, requireWholeSystem } from "./parts/durable/storage/processFile.ts";
 export { callPort, isPort } from "./parts/async/ports.ts";
 export { copyPayload } from "./wire/codec/messageCodec.ts";

@@ -174,9 +174,10 @@ export function queryCluster(options: AccessOptions): Promise<readonly ProcessSt
  * @returns the names of the processes that were admitted.
  * @throws Error when a process does not answer, or has lost its directory.
  */
-export async function initCluster(options: AccessOptions): Promise<readonly string[]> {
+export async function initCluster(options: AccessOptions, waitSeconds = 0): Promise<readonly string[]> {
   const access = openOperator(options);
   const { processes } = access.file;
+  if (waitSeconds > 0) await requireReachable(access, processes, waitSeconds);
   const reports = requireAnswers(
     await askAll(access, processes, { kind: "status" }),
     "Nothing was changed. Start every process first.",

@@ -1,65 +1,48 @@
 /** Splits a byte stream into UTF-8 lines of bounded length. */
-export interface LineEvents {
-  readonly onLine: (line: string) => void;
-  /** Called for a line that is too long or not UTF-8. Reading continues with the next line. */
-  readonly onInvalidLine: (problem: string) => void;
-}
+
+/** A line, or the reason why it is skipped: it is too long, or not UTF-8. Reading continues with the next one. */
+export type Line = string | { readonly problem: string };
 
 const NEWLINE = 0x0a;
 const utf8 = new TextDecoder("utf-8", { fatal: true });
 
 export class LineReader {
   readonly #maxBytes: number;
-  readonly #events: LineEvents;
+  readonly #onLine: (line: Line) => void;
   #chunks: Uint8Array[] = [];
-  #held = 0;
-  /** True while the rest of an overlong line is being discarded. */
-  #skipping = false;
+  /** The length of the line so far. The chunks of an overlong line are discarded. */
+  #length = 0;
 
-  constructor(maxBytes: number, events: LineEvents) {
+  constructor(maxBytes: number, onLine: (line: Line) => void) {
     this.#maxBytes = maxBytes;
-    this.#events = events;
+    this.#onLine = onLine;
   }
 
   push(bytes: Uint8Array): void {
     let start = 0;
     for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, start)) {
       this.#hold(bytes.subarray(start, end));
-      this.#finish();
+      const line = this.#decode();
+      this.#chunks = [];
+      this.#length = 0;
+      if (typeof line !== "string" || line.trim() !== "") this.#onLine(line);
       start = end + 1;
     }
     this.#hold(bytes.subarray(start));
   }
 
   #hold(chunk: Uint8Array): void {
-    if (this.#skipping || chunk.length === 0) return;
-    if (this.#held + chunk.length <= this.#maxBytes) {
-      this.#held += chunk.length;
-      this.#chunks.push(chunk);
-      return;
-    }
-    this.#skipping = true;
-    this.#chunks = [];
-    this.#held = 0;
+    this.#length += chunk.length;
+    if (this.#length > this.#maxBytes) this.#chunks = [];
+    else if (chunk.length > 0) this.#chunks.push(chunk);
   }
 
-  #finish(): void {
-    const line = Buffer.concat(this.#chunks);
-    const isTooLong = this.#skipping;
-    this.#chunks = [];
-    this.#held = 0;
-    this.#skipping = false;
-    if (isTooLong) {
-      this.#events.onInvalidLine(`the line is longer than ${String(this.#maxBytes)} bytes`);
-      return;
-    }
-    let text: string;
+  #decode(): Line {
+    if (this.#length > this.#maxBytes) return { problem: `the line is longer than ${String(this.#maxBytes)} bytes` };
     try {
-      text = utf8.decode(line);
+      return utf8.decode(Buffer.concat(this.#chunks));
     } catch {
-      this.#events.onInvalidLine("the line is not UTF-8");
-      return;
+      return { problem: "the line is not UTF-8" };
     }
-    if (text.trim() !== "") this.#events.onLine(text);
   }
 }

@@ -2,46 +2,41 @@
  * Connects clients in any language. The relay reads JSON lines from their sockets and routes the messages under their
  * logical ids, so clients need no routing table. The system sees it as an ordinary client process.
  */
-import { createServer, type Server, type Socket } from "node:net";
+import { createServer, type Socket } from "node:net";
 import type { ApplicationClient } from "../../client/client.ts";
 import type { PendingCall } from "../../client/pendingCall.ts";
-import type { Deployment } from "../../system/deployment.ts";
 import { describeError, visibleDataOf } from "../../system/errors.ts";
 import { OutcomeUnknown, type Outcome } from "../../system/replies.ts";
 import { printLogical, type LogicalAddress } from "../../wire/address.ts";
-import { MAX_FRAME_BYTES } from "../../wire/message.ts";
-import type { BackPressure } from "./backPressure.ts";
+import type { Clients } from "../process/clients.ts";
 import { InvalidLineError, type ClientMessage } from "./protocol.ts";
-import { RelayConnection, type RelayLimits } from "./relayConnection.ts";
+import { RelayConnection } from "./relayConnection.ts";
 import { toTaggedJson } from "./taggedJson.ts";
 import { listenOn } from "../transport/connection.ts";
 import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "../transport/freeDescriptors.ts";
 
-export const RELAY_LIMITS: RelayLimits = { maxLineBytes: MAX_FRAME_BYTES, maxQueueBytes: 16 * 1024 * 1024 };
-
+const MAX_QUEUE_BYTES = 16 * 1024 * 1024;
 const HOST = "127.0.0.1";
 
-/** The clients in whose names a relay sends. */
-export interface RelayedClients {
-  /** It changes when the cluster is resharded. */
-  readonly deployment: Deployment;
-  readonly members: readonly ApplicationClient<object>[];
-}
+/** The clients in whose names a relay sends. Their deployment changes when the cluster is resharded. */
+export type RelayedClients = Pick<Clients, "deployment" | "members" | "awaitsCredit" | "onChange">;
 
 export class Relay {
   /** Set while the open requests finish. */
   isStopping = false;
   readonly #clients: RelayedClients;
-  readonly #limits: RelayLimits;
+  readonly #maxQueueBytes: number;
   /** This and the next are keyed by the client's role and id. */
   readonly #members = new Map<string, ApplicationClient<object>>();
   readonly #connections = new Map<string, RelayConnection>();
   readonly #sockets = new Set<Socket>();
-  #server: Server | undefined;
+  readonly #paused = new Set<Socket>();
+  readonly #server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
 
-  constructor(clients: RelayedClients, limits: Partial<RelayLimits> = {}) {
+  constructor(clients: RelayedClients, maxQueueBytes = MAX_QUEUE_BYTES) {
     this.#clients = clients;
-    this.#limits = { ...RELAY_LIMITS, ...limits };
+    this.#maxQueueBytes = maxQueueBytes;
+    clients.onChange = () => this.#relieve();
     for (const member of clients.members) {
       const key = printLogical(member);
       const send = (line: object): void => this.#connections.get(key)?.send(line);
@@ -55,23 +50,21 @@ export class Relay {
   /**
    * Starts accepting clients.
    *
-   * @param backPressure Pauses clients while their messages wait for credit.
    * @param port The port, or 0 for any free port.
    * @returns the bound port.
    * @throws Error when the port is unavailable.
    */
-  listen(backPressure: BackPressure, port: number): Promise<number> {
-    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket, backPressure));
+  listen(port: number): Promise<number> {
     return listenOn(this.#server, { host: HOST, port });
   }
 
   /** Stops listening and disconnects all clients. */
   close(): void {
-    this.#server?.close();
+    this.#server.close();
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #accept(socket: Socket, backPressure: BackPressure): void {
+  #accept(socket: Socket): void {
     socket.on("error", () => undefined); // "close" follows
     if (!hasFreeDescriptors(RESERVE.connection)) {
       socket.write(`${JSON.stringify({ error: FEW_DESCRIPTORS })}\n`);
@@ -81,22 +74,36 @@ export class Relay {
     this.#sockets.add(socket);
     let id: string | undefined;
     const connection = new RelayConnection(socket, {
-      ...this.#limits,
+      maxQueueBytes: this.#maxQueueBytes,
       deployment: this.#clients.deployment,
       onHello: (client) => {
         id = printLogical(client);
         this.#connections.get(id)?.end(`replaced by a new connection for ${client.id}`);
         this.#connections.set(id, connection);
       },
-      onMessage: (client, message) => {
-        this.#send(client, message, connection);
-      },
+      onMessage: (client, message) => this.#send(client, message, connection),
     });
-    socket.on("data", () => backPressure.throttle(socket));
+    socket.on("data", () => this.#throttle(socket));
     socket.on("close", () => {
       this.#sockets.delete(socket);
       if (id !== undefined && this.#connections.get(id) === connection) this.#connections.delete(id);
     });
+  }
+
+  /**
+   * Pauses a client while messages wait for credit. That happens only after it has been read, so a quiet client is not
+   * held up by an eager one, and eager ones take turns.
+   */
+  #throttle(socket: Socket): void {
+    if (!this.#clients.awaitsCredit) return;
+    this.#paused.add(socket);
+    socket.pause();
+  }
+
+  #relieve(): void {
+    if (this.#paused.size === 0 || this.#clients.awaitsCredit) return;
+    for (const socket of this.#paused) socket.resume();
+    this.#paused.clear();
   }
 
   /** @throws InvalidLineError when the payload cannot be sent. */

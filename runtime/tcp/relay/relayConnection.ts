@@ -2,17 +2,13 @@
 import type { Socket } from "node:net";
 import type { Deployment } from "../../system/deployment.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
+import { MAX_FRAME_BYTES } from "../../wire/message.ts";
 import { LineReader } from "./lineReader.ts";
 import { InvalidLineError, readHello, readMessage, RELAY_VERSION, type ClientMessage } from "./protocol.ts";
 
-export interface RelayLimits {
-  /** Longer lines are rejected. */
-  readonly maxLineBytes: number;
+export interface RelayConnectionOptions {
   /** Messages to a client are dropped while its unread output exceeds this size. */
   readonly maxQueueBytes: number;
-}
-
-export interface RelayConnectionOptions extends RelayLimits {
   readonly deployment: Deployment;
   /** Called when the client has identified itself. */
   readonly onHello: (client: LogicalAddress) => void;
@@ -31,22 +27,16 @@ export class RelayConnection {
   constructor(socket: Socket, options: RelayConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
-    const reader = new LineReader(options.maxLineBytes, {
-      onLine: (line) => {
-        if (socket.writableEnded) return;
-        this.#lines++;
-        try {
-          this.#read(line);
-        } catch (error) {
-          if (!(error instanceof InvalidLineError)) throw error;
-          this.#sendError(error.message);
-        }
-      },
-      onInvalidLine: (problem) => {
-        if (socket.writableEnded) return;
-        this.#lines++;
-        this.#sendError(problem);
-      },
+    const reader = new LineReader(MAX_FRAME_BYTES, (line) => {
+      if (socket.writableEnded) return;
+      this.#lines++;
+      try {
+        if (typeof line === "string") this.#read(line);
+        else this.#sendError(line.problem);
+      } catch (error) {
+        if (!(error instanceof InvalidLineError)) throw error;
+        this.#sendError(error.message);
+      }
     });
     socket.on("data", (bytes: Buffer) => {
       if (!socket.writableEnded) reader.push(bytes);

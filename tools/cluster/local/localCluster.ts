@@ -11,13 +11,14 @@ import {
   addressOfNode,
   type ClusterFile,
   identityOf,
+  initCluster,
   OPERATOR,
   queryCluster,
   requireProcess,
 } from "../../../runtime/index.ts";
 import { type Authority, createAuthority, writeCertificate } from "../deploy/certificates.ts";
 import { SERVER_ENVIRONMENT } from "../deploy/serverEnvironment.ts";
-import { init, isHealthy, renderStatuses } from "../process/processCommands.ts";
+import { isHealthy, renderStatuses } from "../process/processCommands.ts";
 
 export const LOCAL_FILE = "cluster.json";
 const BUNDLE = "bundle.mjs";
@@ -102,7 +103,7 @@ export class LocalCluster {
     const end = performance.now() + START_SECONDS * 1000;
     for (;;) {
       // This fails until all processes listen, and changes nothing once they are admitted.
-      const problem = await this.unlessFailed(init(this.operator).then(() => undefined, String));
+      const problem = await this.unlessFailed(initCluster(this.operator).then(() => undefined, String));
       const statuses = await this.unlessFailed(queryCluster(this.operator));
       if (statuses.every(isHealthy)) return;
       // A deployed cluster waits for an operator to correct a process that its peers refuse, but this one has none.

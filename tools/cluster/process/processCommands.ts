@@ -4,19 +4,16 @@ import {
   type AccessOptions,
   identityOf,
   type LogicalAddress,
-  BackPressure,
   certifiedId,
   initCluster,
   type Log,
   Clients,
-  openOperator,
   type ProcessStatus,
   type Program,
   queryCluster,
   Relay,
   replaceProcesses,
   SUFFIX_MARK,
-  requireReachable,
 } from "../../../runtime/index.ts";
 import type { Result } from "../result.ts";
 
@@ -45,10 +42,8 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     }),
   );
   const relay = new Relay(clients);
-  const backPressure = new BackPressure(() => clients.awaitsCredit);
-  clients.onChange = () => backPressure.relieve();
   try {
-    const port = await relay.listen(backPressure, options.port);
+    const port = await relay.listen(options.port);
     const ids = clients.members.map(({ id }) => id);
     const range = ids.length === 1 ? `the id ${ids.join()}` : `the ids ${String(ids[0])} to ${String(ids.at(-1))}`;
     options.log(`The relay is listening on 127.0.0.1:${String(port)}, for ${range}.`);
@@ -116,17 +111,6 @@ function statusRow(process: ProcessStatus): readonly string[] {
   return [name, state, String(incarnation), String(nodeIncarnation), build, process.suspension ?? note];
 }
 
-/** Admits all processes of a new cluster. */
-export async function init(options: AccessOptions, waitSeconds = 0): Promise<Result> {
-  const access = openOperator(options);
-  if (waitSeconds > 0) await requireReachable(access, access.file.processes, waitSeconds);
-  const admitted = await initCluster(options);
-  const noun = admitted.length === 1 ? "process" : "processes";
-  const text =
-    admitted.length === 0 ? "All processes are admitted already." : `Admitted ${String(admitted.length)} ${noun}.`;
-  return { text, result: { admitted }, failed: false };
-}
-
 interface AdmitOptions extends AccessOptions {
   readonly acceptDataLoss?: boolean | undefined;
   /** The seconds for which a new cluster may take to answer. */
@@ -135,7 +119,13 @@ interface AdmitOptions extends AccessOptions {
 
 /** Admits a new cluster, or else the named processes, which have lost their disks. */
 export async function admit(options: AdmitOptions, processes: readonly string[]): Promise<Result> {
-  if (processes.length === 0) return init(options, options.wait);
-  await replaceProcesses(options, processes, options.acceptDataLoss === true);
-  return { text: `Readmitted ${processes.join(", ")}.`, result: { admitted: processes }, failed: false };
+  if (processes.length > 0) {
+    await replaceProcesses(options, processes, options.acceptDataLoss === true);
+    return { text: `Readmitted ${processes.join(", ")}.`, result: { admitted: processes }, failed: false };
+  }
+  const admitted = await initCluster(options, options.wait);
+  const noun = admitted.length === 1 ? "process" : "processes";
+  const text =
+    admitted.length === 0 ? "All processes are admitted already." : `Admitted ${String(admitted.length)} ${noun}.`;
+  return { text, result: { admitted }, failed: false };
 }

@@ -1,11 +1,10 @@
 import { once } from "node:events";
-import { connect, type Socket } from "node:net";
+import { connect, Socket } from "node:net";
 import { createInterface } from "node:readline";
 import type { ApplicationClient } from "../../../../runtime/client/client.ts";
 import type { EmbeddedSystem } from "../../../../runtime/embedded/embeddedSystem.ts";
 import { deploy } from "../../../../runtime/system/deploy.ts";
-import { Relay } from "../../../../runtime/tcp/relay/relay.ts";
-import { BackPressure } from "../../../../runtime/tcp/relay/backPressure.ts";
+import { Relay, type RelayedClients } from "../../../../runtime/tcp/relay/relay.ts";
 import { Client } from "../../../../samples/voting/protocol.ts";
 import { start } from "../../../support/start.ts";
 import { until } from "../transport/network.ts";
@@ -14,7 +13,7 @@ import voting from "../../../../samples/voting/run.ts";
 /** Starts the original voting system and its relay in this process. */
 describe("a relay under back-pressure", () => {
   let isEngaged = false;
-  const backPressure = new BackPressure(() => isEngaged);
+  let clients: RelayedClients;
   let running: EmbeddedSystem;
   let relay: Relay;
   let socket: Socket;
@@ -23,8 +22,16 @@ describe("a relay under back-pressure", () => {
   beforeAll(async () => {
     running = await start({ system: voting });
     const members = [running.connect(Client) as ApplicationClient<object>];
-    relay = new Relay({ deployment: deploy(voting, { clients: 1 }), members }, { maxQueueBytes: -1 });
-    const port = await relay.listen(backPressure, 0);
+    clients = {
+      deployment: deploy(voting, { clients: 1 }),
+      members,
+      get awaitsCredit() {
+        return isEngaged;
+      },
+      onChange: undefined,
+    };
+    relay = new Relay(clients, -1);
+    const port = await relay.listen(0);
     socket = connect({ host: "127.0.0.1", port });
     await once(socket, "connect");
     lines = createInterface({ input: socket })[Symbol.asyncIterator]();
@@ -37,15 +44,16 @@ describe("a relay under back-pressure", () => {
   it("pauses a client after reading from it, and resumes without loss", async () => {
     isEngaged = true;
     socket.write("\n");
-    const throttle = jest.spyOn(backPressure, "throttle");
-    await until(() => throttle.mock.calls.length > 0);
-    const paused = throttle.mock.calls[0]?.[0] as Socket;
-    backPressure.relieve();
+    const pause = jest.spyOn(Socket.prototype, "pause");
+    await until(() => pause.mock.calls.length > 0);
+    const paused = pause.mock.contexts[0] as Socket;
+    pause.mockRestore();
+    clients.onChange?.();
     expect(paused.isPaused()).toBe(true);
     socket.write(`${JSON.stringify({ hello: { role: "Client", id: "client-1" } })}\n`);
     const answer = lines.next();
     isEngaged = false;
-    backPressure.relieve();
+    clients.onChange?.();
     expect((await answer).value).toContain('"welcome"');
   });
 

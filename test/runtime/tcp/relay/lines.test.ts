@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
-import { LineReader } from "../../../../runtime/tcp/relay/lineReader.ts";
+import { type Line, LineReader } from "../../../../runtime/tcp/relay/lineReader.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../../runtime/tcp/relay/taggedJson.ts";
 
 const throughJson = (payload: unknown): unknown => fromTaggedJson(JSON.parse(JSON.stringify(toTaggedJson(payload))));
@@ -76,11 +76,8 @@ describe("LineReader", () => {
     const line = fc.string({ unit: "grapheme", maxLength: 12 }).map((text) => text.replaceAll("\n", ""));
     fc.assert(
       fc.property(fc.array(line), fc.integer({ min: 1, max: 7 }), (lines, step) => {
-        const read: string[] = [];
-        const reader = new LineReader(1000, {
-          onLine: (text) => read.push(text),
-          onInvalidLine: (problem) => read.push(problem),
-        });
+        const read: Line[] = [];
+        const reader = new LineReader(1000, (text) => read.push(text));
         const bytes = Buffer.from(lines.map((text) => `${text}\n`).join(""));
         for (let start = 0; start < bytes.length; start += step) reader.push(bytes.subarray(start, start + step));
         expect(read).toEqual(lines.filter((text) => text.trim() !== ""));
@@ -90,10 +87,7 @@ describe("LineReader", () => {
 
   it("skips only lines that are too long or not UTF-8", () => {
     const read: string[] = [];
-    const reader = new LineReader(4, {
-      onLine: (text) => read.push(text),
-      onInvalidLine: (problem) => read.push(`! ${problem}`),
-    });
+    const reader = new LineReader(4, (line) => read.push(typeof line === "string" ? line : `! ${line.problem}`));
     for (const part of ["one\ntoo", " long", " by far\ntwo\n", "\n"]) reader.push(Buffer.from(part));
     reader.push(Buffer.from([0xff, 0x0a]));
     reader.push(Buffer.from("end\nnever ended"));

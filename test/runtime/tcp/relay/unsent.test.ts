@@ -1,4 +1,3 @@
-import { BackPressure } from "../../../../runtime/tcp/relay/backPressure.ts";
 import { Relay } from "../../../../runtime/tcp/relay/relay.ts";
 import type { Message } from "../../../../runtime/wire/message.ts";
 import { heldClient } from "../../client/heldClient.ts";
@@ -7,9 +6,9 @@ import { ForeignClient } from "./foreignClient.ts";
 
 it("returns the messages that have not left the relay, and no others", async () => {
   const { client, deployment, sent, events } = heldClient();
-  const relay = new Relay({ deployment, members: [client] });
+  const relay = new Relay({ deployment, members: [client], awaitsCredit: false, onChange: undefined });
   try {
-    const foreign = await ForeignClient.connect(await relay.listen(new BackPressure(() => false), 0));
+    const foreign = await ForeignClient.connect(await relay.listen(0));
     await foreign.hello("client-1");
     const to = { role: "Store", id: "store-1" };
     const add = (n: number): object => ({ to, handler: "add", payload: { n } });

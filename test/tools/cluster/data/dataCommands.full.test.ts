@@ -21,7 +21,7 @@ import rewritten from "../../../fixtures/counter/rewritten/index.ts";
 import system from "../../../fixtures/counter/run.ts";
 import { backup, migrateCluster, restore } from "../../../../tools/cluster/data/dataCommands.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { admit, init, status } from "../../../../tools/cluster/process/processCommands.ts";
+import { admit, status } from "../../../../tools/cluster/process/processCommands.ts";
 import { serve } from "../../../../tools/cluster/process/serve.ts";
 import { holdProcess } from "../../../../tools/cluster/data/remoteVolume.ts";
 import { openVolume } from "../../../../tools/cluster/data/volume.ts";
@@ -75,7 +75,7 @@ async function begin(chosen: Program): Promise<void> {
   program = chosen;
   cluster = await LocalCluster.plan(program, { partitions: 2 });
   serveAll();
-  await init(cluster.operator, 60);
+  await admit({ ...cluster.operator, wait: 60 }, []);
   await healthy();
 }
 
@@ -233,7 +233,7 @@ describe("a running cluster", () => {
     await stopAll();
     rmSync(at("data"), { recursive: true });
     await restartWithMigration();
-    await init(cluster.operator, 60);
+    await admit({ ...cluster.operator, wait: 60 }, []);
     expect(await increment()).toEqual([1]);
     await restartWithMigration();
     await migrateCluster(program, { ...running(), convert });
@@ -410,5 +410,5 @@ it("reports one admitted process in the singular", async () => {
   program = { system, rewritten };
   cluster = await LocalCluster.plan(program, { partitions: 1 });
   serveAll();
-  expect((await init(cluster.operator, 60)).text).toBe("Admitted 1 process.");
+  expect((await admit({ ...cluster.operator, wait: 60 }, [])).text).toBe("Admitted 1 process.");
 });

@@ -9,7 +9,7 @@ import { type Client as Connected, connect } from "riven/runtime";
 import { type ClusterFile, parseAddress, requireProcess } from "../../../../runtime/index.ts";
 import { createBundle } from "../../../../plugin/link/linkServer.ts";
 import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
-import { init, status } from "../../../../tools/cluster/process/processCommands.ts";
+import { admit, status } from "../../../../tools/cluster/process/processCommands.ts";
 import { withFreePorts } from "../../../runtime/tcp/process/localCluster.ts";
 import { until } from "../../../runtime/tcp/transport/network.ts";
 import { Client, Front, Store } from "./store/protocol.ts";
@@ -61,7 +61,7 @@ async function start(role: typeof Store | typeof Front, stderr: "pipe" | number 
   children = [child, launch(other, "ignore")];
   child.stderr?.on("data", (text: Buffer) => (log += text.toString()));
   const hasEnded = await Promise.race([
-    init({ cluster: file, insecureLoopback: true }, 60).then(() => false),
+    admit({ cluster: file, insecureLoopback: true, wait: 60 }, []).then(() => false),
     once(child, "close").then(() => true),
   ]);
   if (hasEnded) throw new Error(`The process did not start: ${log}`);

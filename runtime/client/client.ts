@@ -56,7 +56,7 @@ type AnswerSlot = readonly [calls: AnswerTable["calls"], key: string];
 
 /** The handler that a call names. A method of `at` keeps one, so it finds its endpoint once for each deployment. */
 interface Callee {
-  readonly role: RoleClass | string;
+  readonly role: RoleClass;
   readonly id: string;
   readonly handler: string;
   outbox: ClientOutbox | undefined;
@@ -136,14 +136,13 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   at<R extends object>(role: RoleClass, id: string, options: SendOptions = {}): Remote<R> {
-    const to = { role: roleOf(role).name, id };
-    const handlers = [...(this.#deployment.roles.get(to.role)?.handlers.values() ?? [])];
+    const handlers = [...(this.#deployment.roles.get(roleOf(role).name)?.handlers.values() ?? [])];
     const methods = handlers
       .filter(({ internal }) => !internal)
       .map(({ message, ask, parameters }) => {
         const completion = ask === undefined ? "credit" : "reply";
         const isList = takesSeveral(parameters);
-        const callee = calleeOf(to.role, id, message);
+        const callee = calleeOf(role, id, message);
         const call = (...values: readonly unknown[]): Promise<unknown> =>
           this.#request(callee, isList ? values : values[0], completion, options);
         return [message, call] as const;
@@ -448,12 +447,12 @@ export class ApplicationClient<C> implements Client<C> {
   }
 }
 
-function calleeOf(role: RoleClass | string, id: string, handler: string): Callee {
+function calleeOf(role: RoleClass, id: string, handler: string): Callee {
   return { role, id, handler, outbox: undefined, endpoint: undefined };
 }
 
 function addressOf({ role, id }: Callee): LogicalAddress {
-  return { role: typeof role === "string" ? role : roleOf(role).name, id };
+  return { role: roleOf(role).name, id };
 }
 
 function refusalOf(callee: Callee, reason: string, cause?: unknown): NotSent {

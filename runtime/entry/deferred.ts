@@ -11,7 +11,6 @@ import type { ConnectOptions } from "../tcp/process/connect.ts";
 import type { RunningNode, StartNodeOptions } from "../tcp/process/startNode.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { requireBuild } from "./requireBuild.ts";
-import { requireDataPath } from "./requireDataPath.ts";
 
 export const DEFERRED = {
   client: new OnDemand(() => import("../tcp/process/connect.ts")),
@@ -136,4 +135,12 @@ export async function readJournal(
 ): Promise<readonly unknown[]> {
   requireDataPath(data);
   return (await CALLER_PARTS.storage.load()).readJournal(data, instance, journal);
+}
+
+/** @throws Error for an empty path, which Node would take for the working directory. */
+function requireDataPath(data: string | undefined): void {
+  if (data !== "") return;
+  throw new Error(
+    'The path of the data directory is empty, perhaps because an environment variable is. Name a directory, such as "data".',
+  );
 }

@@ -81,11 +81,10 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
   });
   await runtime.opened();
   for (const line of warnOfIdlePredictors(deployment)) report({ kind: "log", line, level: undefined });
-  report({ kind: "done", answer: undefined });
+  report({ kind: "done", answer: describe(deployment, instances) });
 
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
   const actions: { readonly [C in LaterCommand]: () => Answers[C] | Promise<Answers[C]> } = {
-    describe: () => describe(deployment, instances),
     start() {
       runtime.start();
       return undefined;
@@ -114,7 +113,7 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
 }
 
 function deployCopy(data: SystemData, { modules, rewritten: built, parts }: LinkedWorker): Deployment {
-  const { name, checkOwnership = true, buffers, isRewritten, partitions } = data;
+  const { name, checkOwnership, buffers, isRewritten, partitions } = data;
   for (const bytes of buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
   const schema = { ...data.schema, importedClasses: built?.schema?.importedClasses };
   const members = data.members.map((nodes) => {

@@ -90,8 +90,7 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
     servers = new ThreadServers(options, workers, backlogs, causes, watch);
     const reports = await workers.command("inspect");
     data?.claim(new Map(reports.flatMap((ofWorker) => [...ofWorker])));
-    await workers.command("open");
-    const descriptions = await workers.command("describe");
+    const descriptions = await workers.command("open");
     requireAgreement(deployment, ownValues, descriptions);
     watch.keep();
     data?.recordLogs();

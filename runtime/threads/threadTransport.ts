@@ -8,10 +8,7 @@ import { LIMIT_BYTES, RECHECK_MILLISECONDS } from "./backlogs.ts";
 import { ThreadLinks, type ThreadLinksOptions } from "./threadLinks.ts";
 import { type Arrival, MessageList } from "../wire/arrival.ts";
 
-export interface ThreadTransportOptions extends Pick<
-  ThreadLinksOptions,
-  "deployment" | "thread" | "ports" | "backlogs" | "causes"
-> {
+export interface ThreadTransportOptions extends Omit<ThreadLinksOptions, "onBatch"> {
   readonly receive: Receive;
   /** Stops or resumes all activations. */
   readonly suspend: (isSuspended: boolean) => void;
@@ -69,7 +66,7 @@ export class ThreadTransport implements Transport {
     const local: Message[] = [];
     for (const given of messages) {
       const message = withDeadline(this.#options.deployment, given);
-      if (this.#isLocal(message.destination.number)) local.push(message);
+      if (this.#links.threadOf(message.destination.number) === this.#options.thread) local.push(message);
       else this.#links.append(message);
     }
     if (local.length > 0) this.#receive(new MessageList(local));
@@ -100,10 +97,6 @@ export class ThreadTransport implements Transport {
     clearInterval(this.#recheck);
     this.#links.flush();
     return Promise.resolve();
-  }
-
-  #isLocal(instance: number): boolean {
-    return this.#links.threadOf(instance) === this.#options.thread;
   }
 
   #receive(arrival: Arrival): void {

@@ -7,7 +7,7 @@ import type { Members } from "../system/layOut.ts";
 import type { SystemDefinition } from "../system/system.ts";
 
 /** A system as data. Classes cannot cross threads, so each worker finds them in its own copy of the program. */
-export interface SystemData extends Pick<SystemDefinition, "name" | "checkOwnership"> {
+export interface SystemData extends Required<Pick<SystemDefinition, "name" | "checkOwnership">> {
   /** The nodes of each role, with their constructors' arguments. */
   readonly members: readonly (Omit<Members, "roleClass"> & { readonly role: string; readonly className: string })[];
   /** The Buffers among those arguments, which arrive as plain `Uint8Array`s. */
@@ -47,8 +47,7 @@ export interface Answers {
   /** The first command reads the worker's logs, and changes nothing. */
   readonly inspect: LogReports;
   /** The second lets the worker construct its instances, and write to their logs. */
-  readonly open: undefined;
-  readonly describe: WorkerDescription;
+  readonly open: WorkerDescription;
   readonly start: undefined;
   readonly finish: undefined;
   readonly settle: undefined;

@@ -17,6 +17,7 @@ import { NodeClock } from "../cluster/nodeClock.ts";
 import { startingValuesOf } from "../cluster/startingValues.ts";
 import { ComponentHost } from "../../host/componentHost.ts";
 import type { Parts } from "../../host/interfaces/parts.ts";
+import type { ProcessDirectory } from "./processDirectory.ts";
 import { SilenceWatch, type SiblingState } from "./silence.ts";
 import { createTcpRuntime, type TcpRuntime } from "./tcpRuntime.ts";
 import { listen, type Address, type Connection, type Listener } from "../transport/connection.ts";
@@ -25,27 +26,10 @@ import { MAX_QUEUE_BYTES, TICK_MILLISECONDS } from "../transport/link.ts";
 import type { TcpTransportOptions } from "../transport/tcpTransport.ts";
 import type { DeployedInstance, DeployedNode } from "../../wire/address.ts";
 
-/** The durable side of a process. */
-export interface ProcessStore {
-  /** The data directory. */
-  readonly path: string;
-  /** Checks the logs before they are opened, and returns the next process incarnation once it is durable. */
-  beginIncarnation(): number;
-  /** Is called after the logs have been opened, and before anything is handled. */
-  recordLogs(): void;
-  /**
-   * True until {@link ProcessStore.recordJoin}. The logs of a new process do not mean that its node has
-   * run. @defaultValue false
-   */
-  readonly isNew?: boolean;
-  /** Is called before the process lets its node run. The record must be durable on return. */
-  recordJoin?(): void;
-}
-
 export interface NodeProcessOptions
   extends Endpoint, Pick<TcpTransportOptions, "witness" | "maxQueueBytes" | "startingValues" | "topology"> {
   readonly parts: Parts;
-  /** Port 0 selects a free port. */
+  readonly directory: ProcessDirectory;
   readonly address: Address;
   /** All server processes, including this one. */
   readonly placements: readonly Placement[];
@@ -54,10 +38,10 @@ export interface NodeProcessOptions
   /** Called when the process cannot continue, because its storage has failed or its hosts cannot be recovered. */
   readonly onFailure: (error: Error) => void;
   /** Answers an operator's command. */
-  readonly onCommand?: ((connection: Connection, command: unknown) => Promise<void>) | undefined;
-  readonly onSync?: ((milliseconds: number) => void) | undefined;
+  readonly onCommand: (connection: Connection, command: unknown) => Promise<void>;
+  readonly onSync: (milliseconds: number) => void;
   /** Delays the first handler until it resolves. */
-  readonly gate?: Promise<void> | undefined;
+  readonly gate: Promise<void>;
 }
 
 /** One incarnation of a process. */
@@ -126,7 +110,6 @@ export class NodeProcess {
   readonly #options: NodeProcessOptions;
   #placements: readonly Placement[];
   #listener: Listener | undefined;
-  #store: ProcessStore | undefined;
   /** Undefined before the first incarnation, and between two. */
   #current: Incarnation | undefined;
   /** The latest change of incarnation. */
@@ -156,23 +139,18 @@ export class NodeProcess {
     return this.#current?.silence.suspension;
   }
 
-  /**
-   * Accepts connections, and returns the port.
-   *
-   * @throws Error when the port is unavailable.
-   */
-  async listen(): Promise<number> {
+  /** @throws Error when the port is unavailable. */
+  async listen(): Promise<void> {
     const { cluster, onCommand } = this.#options;
     this.#listener = await listen({
       ...this.#options,
       onConnection: async (connection) => {
         const { command } = await readGreeting(connection, cluster);
-        if (command !== undefined && onCommand !== undefined) await onCommand(connection, command);
+        if (command !== undefined) await onCommand(connection, command);
         else if (this.#current === undefined) connection.close("this process is not serving");
         else await this.#current.transport.accept(connection);
       },
     });
-    return this.#listener.port;
   }
 
   /**
@@ -180,9 +158,8 @@ export class NodeProcess {
    *
    * @throws Error when the hosts cannot be recovered.
    */
-  run(store: ProcessStore): Promise<void> {
-    this.#store = store;
-    this.#ticker = setInterval(() => this.#watch(1 / (this.#options.slowdown ?? 1)), TICK_MILLISECONDS);
+  run(): Promise<void> {
+    this.#ticker = setInterval(() => this.#watch(1), TICK_MILLISECONDS);
     const begun = this.#begin();
     this.#changing = begun.catch(() => undefined);
     return begun;
@@ -224,22 +201,19 @@ export class NodeProcess {
   }
 
   async #begin(): Promise<void> {
-    const store = this.#store;
-    if (store === undefined || this.#stopping !== undefined) return;
-    const { name, deployment, instances, onFailure, log } = this.#options;
-    const number = store.beginIncarnation();
-    const role = deployment.roles.get((instances[0] as DeployedInstance).role) as DeployedRole;
+    if (this.#stopping !== undefined) return;
+    const { name, deployment, directory, instances, onFailure, log } = this.#options;
+    const number = directory.beginIncarnation();
+    const { node } = instances[0] as DeployedInstance;
+    const role = deployment.roles.get(node.role) as DeployedRole;
     const exchangeMessages = [...role.handlers.values()].some(({ internal }) => internal);
     const nodeClock = this.shape.processes.length > 1 ? new NodeClock({ ...this.shape, exchangeMessages }) : undefined;
     const created = createTcpRuntime({
       ...this.#options,
       nodeClock,
       incarnation: number,
-      data: store.path,
-      startingValues: [
-        ...(this.#options.startingValues ?? []),
-        ...startingValuesOf(deployment, (instances[0] as DeployedInstance).node),
-      ],
+      data: directory.path,
+      startingValues: [...(this.#options.startingValues ?? []), ...startingValuesOf(deployment, node)],
       onStorageFailure: onFailure,
       siblings: {
         onLink: (link) => drain.onSibling(link),
@@ -254,12 +228,12 @@ export class NodeProcess {
     const canWork = (): boolean =>
       incarnation === this.#current && incarnation.isStarted && this.suspension === undefined;
     const drain: Drain = new Drain(created, role, this.shape.stopsTogether, canWork);
-    const hasPast = store.isNew !== true && created.runtime.hosts.some(({ recovered }) => recovered);
+    const hasPast = !directory.isNew && created.runtime.hosts.some(({ recovered }) => recovered);
     const agreement = beginAgreement(this.shape, name, number, hasPast);
     const silence = new SilenceWatch(this.shape.stopsTogether);
     const incarnation: Incarnation = { ...created, nodeClock, number, agreement, drain, isStarted: false, silence };
     try {
-      store.recordLogs();
+      directory.recordLogs();
       // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
       await created.runtime.opened();
       this.#recordJoin(agreement);
@@ -297,11 +271,12 @@ export class NodeProcess {
    * Ends the time in which a restart counts as a first start, before a sibling can run on the report of this agreement.
    */
   #recordJoin(agreement: Agreement): void {
-    if (this.#store?.isNew === true && reportOf(agreement).phase !== "waiting") this.#store.recordJoin?.();
+    const { directory } = this.#options;
+    if (directory.isNew && reportOf(agreement).phase !== "waiting") directory.update({ isNew: undefined });
   }
 
   #startHosts(incarnation: Incarnation): void {
-    const { gate = Promise.resolve(), log } = this.#options;
+    const { gate, log } = this.#options;
     void gate.then(() => {
       if (incarnation !== this.#current || this.#stopping !== undefined) return;
       const node = nodeIncarnation(incarnation.agreement);

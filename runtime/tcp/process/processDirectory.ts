@@ -20,7 +20,6 @@ import { findLogs } from "../../parts/durable/storage/instanceDirectory.ts";
 import { LAYOUT_FILE, readLayout, type Layout } from "../../parts/durable/storage/layout.ts";
 import type { Deployment } from "../../system/deployment.ts";
 import type { DeployedInstance } from "../../wire/address.ts";
-import type { ProcessStore } from "./nodeProcess.ts";
 import { holdsProcesses, PREPARED_FILE, PROCESS_FILE } from "../../parts/durable/storage/processFile.ts";
 
 /** The number of incarnations whose marks are kept. */
@@ -92,7 +91,7 @@ export function findStampProblem({ stamps, process }: ProcessRecord, { stamp = "
   );
 }
 
-export class ProcessDirectory implements ProcessStore {
+export class ProcessDirectory {
   readonly path: string;
   readonly #deployment: Deployment;
   readonly #instances: readonly DeployedInstance[];
@@ -144,15 +143,12 @@ export class ProcessDirectory implements ProcessStore {
     });
   }
 
-  admit(): void {
-    this.update({ admitted: true });
-  }
-
   /** Changes the record of a directory that is formatted and still locked. */
   update(changes: Partial<ProcessRecord>): void {
     if (this.#record !== undefined && this.#lock !== undefined) this.#write({ ...this.#record, ...changes });
   }
 
+  /** Checks the logs before they are opened, and returns the next process incarnation once it is durable. */
   beginIncarnation(): number {
     const record = this.#record ?? this.#blank;
     this.#data?.requireLogs(this.#instances);
@@ -163,18 +159,16 @@ export class ProcessDirectory implements ProcessStore {
     return record.incarnation + 1;
   }
 
+  /** Is called after the logs have been opened, and before anything is handled. */
   recordLogs(): void {
     const stamps = this.#record?.stamps?.slice(-1);
     this.#data?.recordLogs(stamps?.[0]);
     this.update({ stamps });
   }
 
+  /** The logs of a new process do not mean that its node has run. */
   get isNew(): boolean {
     return this.#record?.isNew === true;
-  }
-
-  recordJoin(): void {
-    this.update({ isNew: undefined });
   }
 
   release(): void {

@@ -159,8 +159,8 @@ export async function startNode(options: StartNodeOptions, parts: Parts, onHold?
     if (directory.record?.admitted === true || stopping !== undefined) return;
     if (command.kind === "format") await directory.format(command.incarnation, command.generation);
     if (command.kind !== "admit" || directory.record === undefined) return;
-    directory.admit();
-    await process.run(directory).catch(fail);
+    directory.update({ admitted: true });
+    await process.run().catch(fail);
   };
   /** Commands run one at a time, and only after the directory has been opened. */
   let commands = Promise.resolve();
@@ -191,7 +191,7 @@ export async function startNode(options: StartNodeOptions, parts: Parts, onHold?
   };
   const process: NodeProcess = new NodeProcess({
     parts,
-    ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
+    ...{ directory, deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
     cluster: file.id,
     topology: () => topologyOf(deployment, witness.file),
     startingValues: settings,
@@ -208,7 +208,7 @@ export async function startNode(options: StartNodeOptions, parts: Parts, onHold?
     const monitorAddress = monitorAddressOf(described, options);
     if (monitorAddress !== undefined) monitor = await startMonitor(monitorAddress, security, () => process);
     await directory.open();
-    if (directory.record?.admitted === true) await witness.confirm(() => process.run(directory));
+    if (directory.record?.admitted === true) await witness.confirm(() => process.run());
     else {
       log(
         `The data directory ${directory.path} is ${directory.record ? "not admitted yet" : "empty"}, so this process does not serve. ` +

@@ -7,7 +7,10 @@ export interface TcpRuntime {
   readonly transport: TcpTransport;
 }
 
-export type TcpRuntimeOptions = Omit<NodeRuntimeOptions & TcpTransportOptions, "transport" | "receive" | "wake">;
+export type TcpRuntimeOptions = Omit<
+  NodeRuntimeOptions & TcpTransportOptions,
+  "transport" | "receive" | "wake" | "onReset"
+>;
 
 /**
  * Constructs the hosts of a process on a TCP transport, and restores their durable state.
@@ -15,25 +18,21 @@ export type TcpRuntimeOptions = Omit<NodeRuntimeOptions & TcpTransportOptions, "
  * @throws Error as the constructor of {@link NodeRuntime} does.
  */
 export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
-  const created: TcpTransport[] = [];
+  let transport: TcpTransport | undefined;
   try {
-    const onReset: TcpTransportOptions["onReset"] = (reset) => {
-      runtime.noteReset(reset);
-      options.onReset?.(reset);
-    };
     const runtime: NodeRuntime = new NodeRuntime({
       ...options,
       transport: (receive) =>
-        (created[0] = new TcpTransport({
+        (transport = new TcpTransport({
           ...options,
           receive,
-          onReset,
+          onReset: (reset) => runtime.noteReset(reset),
           wake: () => runtime.wake(),
         })),
     });
     return { runtime, transport: runtime.transport as TcpTransport };
   } catch (error) {
-    created[0]?.abort();
+    transport?.abort();
     throw error;
   }
 }

@@ -13,12 +13,13 @@ export interface Contender {
  * @param contenders Oldest first.
  */
 export function chooseDisplaced<T extends Contender>(contenders: readonly T[]): T | undefined {
-  return largestGroup(largestGroup(contenders, "stage"), "host")[0];
+  const crowded = largestGroup(contenders, ({ stage }) => stage);
+  return largestGroup(crowded, ({ host }) => host)[0];
 }
 
-function largestGroup<T extends Contender>(contenders: readonly T[], by: keyof Contender): readonly T[] {
+export function largestGroup<T>(members: readonly T[], groupOf: (member: T) => unknown): readonly T[] {
   const sizes = new Map<unknown, number>();
-  for (const contender of contenders) sizes.set(contender[by], (sizes.get(contender[by]) ?? 0) + 1);
+  for (const group of members.map(groupOf)) sizes.set(group, (sizes.get(group) ?? 0) + 1);
   const most = Math.max(...sizes.values());
-  return contenders.filter((contender) => sizes.get(contender[by]) === most);
+  return members.filter((member) => sizes.get(groupOf(member)) === most);
 }

@@ -73,11 +73,11 @@ export interface LinkOwner {
   readonly onAdmitted: ((message: Message) => void) | undefined;
   onDisconnected(link: Link, reason: string | undefined): void;
   /** Called after a malformed batch. The link then accepts no messages until it is reset. */
-  readonly onGap?: ((peer: Peer) => void) | undefined;
+  onGap(peer: Peer): void;
   /** Called when a message will never be sent. */
   readonly onRefused?: ((message: Message, reason: string) => void) | undefined;
   /** Called at most once in a tick, if the peer has rejected or dropped messages of this process. */
-  readonly onDropped?: ((peer: Peer) => void) | undefined;
+  onDropped(peer: Peer): void;
 }
 
 /**
@@ -238,7 +238,7 @@ export class Link {
         if (this.streams !== streams) return;
         this.#owner.onWork(this);
         this.disconnect(`it sent ${message}`);
-        this.#owner.onGap?.(this.peer);
+        this.#owner.onGap(this.peer);
       },
     });
     return streams;
@@ -332,7 +332,7 @@ export class Link {
     this.#assertInvariants();
     const connection = this.#connection;
     const { queue, handled, received } = this.streams;
-    if (this.#hasPeerDropped) this.#owner.onDropped?.(this.peer);
+    if (this.#hasPeerDropped) this.#owner.onDropped(this.peer);
     this.#hasPeerDropped = false;
     this.idleTicks++;
     this.streams.tick();
@@ -362,7 +362,7 @@ export class Link {
     const hasSeveralPieces = hasData && (queue.seal() > 1 || hasStatus);
     const isCorked = clock !== undefined || hasSeveralPieces;
     if (isCorked) socket.cork();
-    if (clock !== undefined) this.#writeClock(socket, clock);
+    if (clock !== undefined) socket.write(controlFrame(clock.read()));
     if (hasStatus) this.#writeStatus(socket, status);
     if (hasData) this.#writeData(socket);
     if (isCorked) socket.uncork();
@@ -374,10 +374,6 @@ export class Link {
     if (clock === undefined) return undefined;
     if (hasStatus) return socket.writableLength < MAX_QUEUE_BYTES ? clock : undefined;
     return clock.isUsed && socket.writableLength < MAX_UNSENT_BYTES ? clock : undefined;
-  }
-
-  #writeClock(socket: Socket, clock: NodeClock): void {
-    socket.write(controlFrame(clock.read()));
   }
 
   #writeStatus(socket: Socket, status: Status): void {

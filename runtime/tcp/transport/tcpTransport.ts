@@ -38,9 +38,9 @@ export interface Siblings {
   onReport(sibling: string, report: SiblingReport | null): void;
   runsWith(sibling: string): boolean;
   /** Called when messages of a sibling are lost although both run. No channel survives that, so the node must restart. */
-  onGap?(sibling: string): void;
+  onGap(sibling: string): void;
   /** Called after each status of a sibling, and when its connection has closed. */
-  onLink?(link: Link): void;
+  onLink(link: Link): void;
 }
 
 export interface TcpTransportOptions
@@ -126,12 +126,12 @@ export class TcpTransport implements Transport {
       onAdmitted: options.onAdmitted,
       onRefused: options.onRefused,
       onDropped: ({ instances: [first] }) => first && options.onDropped?.({ role: first.role, id: first.id }),
-      onGap: ({ kind, name }) => (kind === "sibling" ? siblings?.onGap?.(name) : undefined),
+      onGap: ({ kind, name }) => (kind === "sibling" ? siblings?.onGap(name) : undefined),
       onWork: (link) => this.flow.noteWork(link),
       onArrival: (link) => this.flow.noteArrival(link),
       onStatus: (link, { report }) => {
         this.flow.noteWork(link);
-        if (link.peer.kind === "sibling") siblings?.onLink?.(link);
+        if (link.peer.kind === "sibling") siblings?.onLink(link);
         if (link.peer.kind === "sibling" && report !== undefined) siblings?.onReport(link.peer.name, report);
         wake();
         options.onChange?.();
@@ -141,7 +141,7 @@ export class TcpTransport implements Transport {
         const { name, kind } = link.peer;
         if (kind === "server") link.conflicts = []; // it may return in another version
         if (reason !== undefined) this.#log(`The connection to ${name} is closed: ${reason}.`);
-        if (kind === "sibling") siblings?.onLink?.(link);
+        if (kind === "sibling") siblings?.onLink(link);
         if (kind === "sibling") siblings?.onReport(name, null);
         if (kind === "client" && link.hasLeft) this.#remove(link, "has left");
         options.onChange?.();

@@ -58,7 +58,6 @@ export interface MigratedNode {
 
 export interface MigrateResult extends ExchangeResult {
   readonly nodes: readonly MigratedNode[];
-  readonly alreadyApplied: boolean;
 }
 
 type Fields = ReadonlyMap<string, unknown>;
@@ -71,7 +70,7 @@ type Fields = ReadonlyMap<string, unknown>;
  */
 export function convertFields(options: MigrateOptions): Promise<MigrateResult> {
   const { deployment, data, migration } = options;
-  return exchangeLogs<Omit<MigrateResult, keyof ExchangeResult>>(options, async (exchange) => {
+  return exchangeLogs(options, async (exchange) => {
     requireWholeSystem(data);
     const { stored } = exchange;
     const schema = requireSchema(deployment, migration);
@@ -87,12 +86,12 @@ export function convertFields(options: MigrateOptions): Promise<MigrateResult> {
       throw new MaintenanceRefusal(`This migration was applied before, and ${changed[0].text}. Write a new one.`);
     }
     const names = new Set([...changed.map(({ role }) => role), ...(migration?.roles.keys() ?? [])]);
-    if (alreadyApplied || names.size === 0) return { layout: undefined, result: { nodes: [], alreadyApplied } };
     const nodes: MigratedNode[] = [];
+    if (alreadyApplied || names.size === 0) return { layout: undefined, result: { nodes } };
     for (const role of [...deployment.roles.values()].filter(({ name }) => names.has(name))) {
       for (const node of role.nodes) nodes.push(...(await migrateNode(options, exchange, schema, role, node)));
     }
-    return { layout: layoutAfter(options, stored, names), result: { nodes, alreadyApplied } };
+    return { layout: layoutAfter(options, stored, names), result: { nodes } };
   });
 }
 

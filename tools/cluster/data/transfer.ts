@@ -6,7 +6,6 @@ import {
   addressOfLog,
   type ClusterFile,
   type InstanceAddress,
-  DamagedLogError,
   diskFiles,
   exchangeLogs,
   findLogs,
@@ -23,7 +22,6 @@ import {
   type ProcessRecord,
   readLayout,
   readProcessRecord,
-  readRecords,
   requireWholeSystem,
   testimonyOf,
   writeLayout,
@@ -79,31 +77,21 @@ function openSource(directory: string, { id }: ClusterFile): Source {
   return { directory, layout, record };
 }
 
-/** Returns the reason why one of the other directories shows that this one is an old copy, if any does. */
-function explainOldCopy({ record }: Source, sources: readonly Source[]): string | undefined {
-  return sources
-    .filter((other) => other.record !== record)
-    .map((other) => findAgeProblem(record, testimonyOf(other.record, record.process), other.record.process))
-    .find((problem) => problem !== undefined);
-}
-
-function describeOldCopies(sources: readonly Source[]): readonly string[] {
+/** Lists the directories that another one shows to be old copies, each with the reason. */
+function listOldCopies(sources: readonly Source[]): readonly (Source & { readonly problem: string })[] {
   return sources.flatMap((source) => {
-    const problem = explainOldCopy(source, sources);
-    return problem === undefined ? [] : [`${source.directory} is an old copy: ${problem}.`];
+    const { record } = source;
+    const problem = sources
+      .filter((other) => other !== source)
+      .map((other) => findAgeProblem(record, testimonyOf(other.record, record.process), other.record.process))
+      .find((found) => found !== undefined);
+    return problem === undefined ? [] : { ...source, problem };
   });
 }
 
 function requireEmpty(directory: string): void {
   const names = existsSync(directory) ? readdirSync(directory) : [];
   if (names.some((name) => name !== "lost+found")) throw new Error(`${directory} is not empty. Nothing was changed.`);
-}
-
-function requireIntact({ directory, layout }: Pick<Source, "directory" | "layout">): void {
-  for (const path of layout.logs) {
-    const records = readRecords(directory, layout, path);
-    if (records instanceof DamagedLogError) throw new Error(`${records.message} Nothing was changed.`);
-  }
 }
 
 function logsOf({ logs }: Layout, instances: readonly string[]): readonly string[] {
@@ -168,16 +156,16 @@ export async function gather(
       const vanished = listVanished(layout, sources);
       requireExplained(vanished.map(printInstance), { file, inUse, names, empty, seen: [...seen.keys()] });
       const damaged = sources.flatMap((source) => listLostLogs(source.directory, source.layout));
+      const oldSources = listOldCopies(sources);
       accept([
         ...emptied.map((name) => `${join(from, name)} is empty.`),
         ...vanished.map((instance) => `No directory holds ${printInstance(instance)}.`),
         ...damaged.map(({ text }) => text),
-        ...describeOldCopies(sources),
+        ...oldSources.map(({ directory, problem }) => `${directory} is an old copy: ${problem}.`),
       ]);
       const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
       const directoryOf = (path: string): string =>
         sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
-      const oldSources = sources.filter((source) => explainOldCopy(source, sources) !== undefined);
       const old = oldSources.flatMap((source) => source.layout.logs);
       const repairs = planRepairs({ layout, directoryOf, lost, old });
       accept(repairs.map(({ reason }) => reason));
@@ -293,7 +281,8 @@ export function copyWholeSystem(from: string, to: string): Promise<void> {
   if (layout === undefined) throw new Error(`There is no backup in ${from}. Nothing was changed.`);
   // A backup may be on read-only media.
   return withLocks(record === undefined ? [from] : [], () => {
-    requireIntact({ directory: from, layout });
+    const [lost] = listLostLogs(from, layout);
+    if (lost !== undefined) throw new Error(`${lost.text} Nothing was changed.`);
     copyLogs(from, to, layout.logs);
     writeLayout(diskFiles, to, layout);
     writeProcessRecord(to, record ?? { cluster: "", process: GATHERED, instances: [], incarnation: 0, admitted: true });

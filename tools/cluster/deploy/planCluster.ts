@@ -214,12 +214,8 @@ function predictedLoads(
 }
 
 /** How the processes of one node react to the failure of one of them. */
-export interface RestartGroup {
+export interface RestartGroup extends ReturnType<typeof nodeShapeOf> {
   readonly node: string;
-  readonly processes: readonly string[];
-  /** The processes whose crash restarts the whole node. */
-  readonly volatile: readonly string[];
-  readonly stopsTogether: boolean;
 }
 
 export function restartGroups(program: Program, file: ClusterFile): readonly RestartGroup[] {

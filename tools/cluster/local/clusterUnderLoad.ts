@@ -88,7 +88,7 @@ export class ClusterUnderLoad {
    * @throws Error when a process cannot start. All others are stopped first.
    */
   static async start(system: SystemDefinition, options: ClusterRunOptions): Promise<ClusterUnderLoad> {
-    const { rewritten, partitions, bundle, sourceMap, packages, insecureLoopback, log = logToStandardError } = options;
+    const { rewritten, partitions, packages, log = logToStandardError } = options;
     const { clients = RUN_DEFAULTS.clients, inflight = RUN_DEFAULTS.inflight } = options;
     const program = { system, rewritten };
     const listed = clientInstances(deploy(system, { rewritten, clients })).map(printLogical);
@@ -96,14 +96,7 @@ export class ClusterUnderLoad {
     const deployment = deployWithDrivers(program, file);
     const directory = temporaryDirectory("riven-cluster-", options.parent);
     if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
-    const cluster = await LocalCluster.prepare({
-      directory: directory.path,
-      file,
-      bundle,
-      sourceMap,
-      log,
-      insecureLoopback,
-    });
+    const cluster = await LocalCluster.prepare({ ...options, directory: directory.path, file, log });
     const running = new ClusterUnderLoad(cluster, deployment, directory, inflight);
     try {
       await cluster.start();

@@ -198,7 +198,7 @@ describe("a migration", () => {
         () => false,
         () => true,
       );
-      outcomes.add((await convertFields({ ...options, data, files: quickFiles })).alreadyApplied);
+      outcomes.add((await convertFields({ ...options, data, files: quickFiles })).nodes.length === 0);
       expect(storedPartitions({}, data)).toEqual(split(doubled(COUNTS)));
     }
     expect([...outcomes]).toEqual([false, true]);

@@ -122,7 +122,7 @@ describe("over TCP", () => {
     it("a malformed batch as a sibling, and reports the gap in its channels", async () => {
       const onGap = jest.fn();
       const report = () => ({ view: [], phase: "running", recovers: false }) as const;
-      const siblings = { onGap, report, onReport: () => undefined, runsWith: () => true };
+      const siblings = { onGap, report, onReport: () => undefined, onLink: () => undefined, runsWith: () => true };
       const target = await network.start(deployment, SHELF, { siblings });
       network.place({ name: MAIN, instances: select(deployment, MAIN), address: undefined });
       await intrude(await network.intruder(target), asMain, batch([named, forward(shelf), forward(main)]));

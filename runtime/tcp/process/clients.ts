@@ -12,13 +12,15 @@ import { SUFFIX_MARK } from "../cluster/clusterFile.ts";
 import { openAccess, watchAccess, type AccessOptions, type ClusterAccess } from "../transport/clusterAccess.ts";
 import { RefusedError, type Hello } from "../transport/handshake.ts";
 import { permitsClient } from "../transport/security.ts";
-import { TcpTransport, type Neighbour } from "../transport/tcpTransport.ts";
+import { TcpTransport, type Neighbour, type TcpTransportOptions } from "../transport/tcpTransport.ts";
 import { createView, viewOfFile, viewOfServer, type ClientView } from "./clientView.ts";
 
 export interface ClientsOptions extends Program, AccessOptions {
   /** Receives one line per problem, such as a lost connection. @defaultValue Discards the lines. */
   readonly log?: Log | undefined;
 }
+
+type Options = ClientsOptions & Pick<TcpTransportOptions, "isApplication">;
 
 /** The longest that closing waits for acknowledgements, and that connecting waits for processes that do not answer. */
 const PATIENCE_MILLISECONDS = 1000;
@@ -32,6 +34,7 @@ export class Clients {
   readonly #parts: ClientParts;
   readonly #log: Log;
   readonly #name: string;
+  readonly #isApplication: boolean | undefined;
   readonly #unwatch: () => void;
   /** The time at which each process last changed the view. Two that disagree must not keep the client spinning. */
   readonly #followed = new Map<string, number>();
@@ -46,7 +49,7 @@ export class Clients {
    * @throws Error when the files are unusable or do not permit the clients, or no process is reached.
    */
   static async connect(
-    options: ClientsOptions,
+    options: Options,
     addressesOf: (access: ClusterAccess) => readonly LogicalAddress[],
   ): Promise<Clients> {
     const access = openAccess(options);
@@ -59,10 +62,11 @@ export class Clients {
     return clients;
   }
 
-  private constructor(options: ClientsOptions, access: ClusterAccess, view: ClientView, parts: ClientParts) {
+  private constructor(options: Options, access: ClusterAccess, view: ClientView, parts: ClientParts) {
     this.#access = access;
     this.#view = view;
     this.#parts = parts;
+    this.#isApplication = options.isApplication;
     this.#log = options.log ?? (() => undefined);
     this.#name = view.addresses.slice(0, 1).map(printLogical).join();
     this.#runtime = this.#open();
@@ -126,6 +130,7 @@ export class Clients {
           cluster: file.id,
           contract,
           incarnation: 0,
+          isApplication: this.#isApplication,
           onHello: (dialled, hello) => this.#follow(dialled, hello),
           onChange: () => {
             this.#recheck();

@@ -21,7 +21,7 @@ export interface ConnectOptions extends ClientsOptions {
 /** Implements `connect` of `riven/runtime`, which documents it. */
 export async function connect<C extends object>(role: RoleClass<C>, options: ConnectOptions): Promise<Client<C>> {
   const { name } = roleOf(role);
-  const { members } = await Clients.connect(options, (access) => [
+  const { members } = await Clients.connect({ ...options, isApplication: true }, (access) => [
     { role: name, id: options.id ?? defaultId(name, access) },
   ]);
   return members[0] as unknown as Client<C>;

@@ -36,7 +36,7 @@ const HEALTHY_TICKS = { status: 8, progress: 120 } as const;
 export const MAX_QUEUE_BYTES = 64 * 1024 * 1024;
 /** Beyond this much unacknowledged data, a peer with progress holds clients back. */
 const CONGESTED_BYTES = 4 * 1024 * 1024;
-/** Bounds the messages of a client that ignores back-pressure, such as an open-loop load generator. */
+/** Bounds the messages of a relay whose server is down, and of a load generator that ignores back-pressure. */
 const MAX_WAITING_BYTES = 4 * MAX_QUEUE_BYTES;
 /** An acknowledgement is sent before the next tick once it releases this much data. */
 export const ACKNOWLEDGE_BYTES = 256 * 1024;
@@ -55,6 +55,8 @@ export interface LinkOwner {
   readonly log: Log;
   /** True in a client process, whose messages need credit. */
   readonly isClient: boolean;
+  /** True if those are the calls of an application, which retains them anyway. */
+  readonly isApplication?: boolean | undefined;
   readonly maxQueueBytes: number;
   /** Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. @defaultValue 1 */
   readonly slowdown?: number | undefined;
@@ -443,13 +445,10 @@ export class Link {
     this.#owner.counters.messages++;
   }
 
-  /**
-   * Nothing is dropped for a client, which is cut off instead, or for a sibling, whose node is suspended instead. An
-   * application retains its calls anyway.
-   */
+  /** Nothing is dropped for a client, which is cut off instead, or for a sibling, whose node is suspended instead. */
   #isFull(): boolean {
-    const { isClient, onAdmitted, maxQueueBytes } = this.#owner;
-    if (isClient) return onAdmitted === undefined && this.#awaitingCredit.bytes >= MAX_WAITING_BYTES;
+    const { isClient, isApplication, maxQueueBytes } = this.#owner;
+    if (isClient) return isApplication !== true && this.#awaitingCredit.bytes >= MAX_WAITING_BYTES;
     if (this.peer.kind !== "server" || this.#ticksWithoutProgress <= STALLED_TICKS) return false;
     const isHeard = this.status?.serving === true && this.#ticksSinceStatus <= HEALTHY_TICKS.status;
     const isHealthy = isHeard && this.#ticksWithoutProgress <= HEALTHY_TICKS.progress;

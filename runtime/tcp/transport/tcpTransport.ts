@@ -44,7 +44,10 @@ export interface Siblings {
 }
 
 export interface TcpTransportOptions
-  extends HandshakeOptions, Pick<FlowOptions, "wake" | "maxQueueBytes">, Pick<LinkOwner, "nodeClock"> {
+  extends
+    HandshakeOptions,
+    Pick<FlowOptions, "wake" | "maxQueueBytes">,
+    Pick<LinkOwner, "nodeClock" | "isApplication"> {
   /** `peer` is undefined for messages from this process. */
   readonly receive: (arrival: Arrival, peer?: Peer) => void;
   /** Without it, siblings exchange messages as soon as both serve. */
@@ -118,6 +121,7 @@ export class TcpTransport implements Transport {
       log: this.#log,
       isClient,
       maxQueueBytes: this.flow.budget.limit,
+      isApplication: options.isApplication,
       slowdown: options.slowdown,
       nodeClock: options.nodeClock,
       countersOf: (peer) => this.#countersOf(peer),

@@ -76,17 +76,24 @@ describe("a link", () => {
     expect(onDropped).toHaveBeenCalledTimes(3);
   });
 
-  it("returns the messages of a relay that exceed its queue", async () => {
+  it.each([
+    ["returns the messages of a relay that exceed its queue", false, [[true, "the queue to Bank is full"]]],
+    ["keeps all calls of an application", true, []],
+  ])("%s", async (_, isApplication, refusals) => {
     const onRefused = jest.fn();
-    const customers = await network.start(deployment, "Customer", { onRefused });
+    const customers = await network.start(deployment, "Customer", {
+      onRefused,
+      onAdmitted: () => undefined,
+      isApplication,
+    });
     const instances = select(deployment, "Bank");
     network.place({ name: "Bank", instances, address: undefined });
     const [first] = send(customers, { ...customers, instances }, "deposit", new Uint8Array(2 ** 22));
     const others = numbers(64).flatMap(() => (first === undefined ? [] : first.extend()));
     customers.transport.send(others);
-    expect(onRefused.mock.calls.map(([message, reason]) => [message === others.at(-1), reason as string])).toEqual([
-      [true, "the queue to Bank is full"],
-    ]);
+    expect(onRefused.mock.calls.map(([message, reason]) => [message === others.at(-1), reason as string])).toEqual(
+      refusals,
+    );
   });
 
   it("carries a forward that is larger than any message between siblings", async () => {

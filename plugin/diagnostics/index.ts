@@ -11,6 +11,6 @@ export { printExample, renderPage } from "./renderPage.ts";
 export { diagnosticToJson } from "./renderJson.ts";
 export { renderTable } from "./renderTable.ts";
 export { type Colours, coloursFor, count, indented, wrap } from "./renderText.ts";
-export { type Sources, sourceFiles } from "./sourceFiles.ts";
+export { readText, type Sources, sourceFiles } from "./sourceFiles.ts";
 export { helpOf, labelOf } from "./diagnostic.ts";
 export { withAbsoluteFiles } from "./withAbsoluteFiles.ts";

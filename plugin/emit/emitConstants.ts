@@ -10,7 +10,6 @@ import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { findNodes, rangeOf } from "./text/ranges.ts";
 import { ValueImports } from "./valueImports.ts";
 
-const SYSTEM = { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true };
 const TYPE = 'RewrittenSystem["constants"]';
 
 type Context = OutputContext & { readonly loading: Loading };
@@ -26,7 +25,7 @@ export function emitConstants(
   context: Context,
 ): EmittedFile {
   const { folder } = context;
-  const imports = new ValueImports([SYSTEM], ["constants"], context);
+  const imports = new ValueImports("constants", "RewrittenSystem", context);
   const copies = components.flatMap((component) => constants.flatMap((constant) => copyIn(component, constant) ?? []));
   const entries = [...withFiles(constants, context), ...copies].map(
     (entry) => `  ${printEntry(entry, imports, context)},\n`,

@@ -7,8 +7,6 @@ import { filesOf, outputExtension, type OutputContext } from "./outputClasses.ts
 import { specifierOf } from "./text/specifiers.ts";
 import { ValueImports } from "./valueImports.ts";
 
-const TYPE = { specifier: "riven/runtime", name: "ProtocolSchema", local: "ProtocolSchema", typeOnly: true };
-
 /**
  * Emits `schema.ts`. Every run needs the schema, so this file identifies the build of the whole folder.
  *
@@ -22,7 +20,7 @@ export function emitSchema(
   context: OutputContext,
 ): EmittedFile {
   const { folder, ending, sources } = context;
-  const imports = new ValueImports([TYPE], ["schema"], context);
+  const imports = new ValueImports("schema", "ProtocolSchema", context);
   const imported = inputs === undefined ? [] : [`  ${printInputClasses(inputs, imports, sources)},`];
   // The module of a class may rely on what a role's module has loaded before it, such as `reflect-metadata`.
   const roleFiles = inputs?.length ? new Set(classRoles(protocol).map(({ file }) => file)) : [];

@@ -7,13 +7,11 @@ import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
 import { hasJournals } from "./listParts.ts";
-import { printInputClasses, type InputClasses } from "./inputClasses.ts";
+import { exportedName, printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printTableKey } from "./text/names.ts";
 import { ValueImports } from "./valueImports.ts";
-
-const TYPE = { specifier: "riven/runtime", name: "BuiltServices", local: "BuiltServices", typeOnly: true };
 
 interface Content {
   /** The exported ones. */
@@ -35,7 +33,7 @@ export function emitServices(
 ): EmittedFile {
   const { folder, sources } = context;
   const extension = outputExtension(protocol);
-  const imports = new ValueImports([TYPE], ["services"], context);
+  const imports = new ValueImports("services", "BuiltServices", context);
   for (const name of ["routing", "schema"]) imports.add(`${folder}/${name}${extension}`, name);
   const services = protocol.roles
     .filter(({ isService }) => isService)
@@ -47,9 +45,8 @@ export function emitServices(
     .filter(({ depth }) => depth !== undefined)
     .map(({ local, depth }) => `{ role: ${local}, depth: ${String(depth)} }`);
   const errorEntries = [...errors].flatMap(([name, node]) => {
-    const file = node.getSourceFile();
-    const exported = sources.exportName(sources.checker.getTypeAtLocation(node).symbol, file);
-    const local = exported && imports.add(sources.pathOf(file), exported, name);
+    const exported = exportedName(node, sources);
+    const local = exported && imports.add(sources.pathOf(node.getSourceFile()), exported, name);
     if (local === undefined) return [];
     return [local === name ? name : `${printTableKey(name)}: ${local}`];
   });

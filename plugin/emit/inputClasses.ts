@@ -48,7 +48,7 @@ export function chooseInputClasses(
   };
 }
 
-function exportedName(node: ts.ClassLikeDeclaration, sources: ProgramSources): string | undefined {
+export function exportedName(node: ts.ClassLikeDeclaration, sources: ProgramSources): string | undefined {
   return sources.exportName(sources.checker.getTypeAtLocation(node).symbol, node.getSourceFile());
 }
 

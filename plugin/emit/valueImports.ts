@@ -9,10 +9,10 @@ export class ValueImports {
   readonly #declared: readonly string[];
   readonly #context: OutputContext;
 
-  /** @param declared The names that the table's module declares itself. */
-  constructor(initial: readonly ImportedName[], declared: readonly string[], context: OutputContext) {
-    this.#imports = new Map(initial.map((imported) => [imported.local, imported]));
-    this.#declared = [...declared, "default"];
+  /** The table's module declares the constant `table`, with a type of `riven/runtime`. */
+  constructor(table: string, type: string, context: OutputContext) {
+    this.#imports = new Map([[type, { specifier: "riven/runtime", name: type, local: type, typeOnly: true }]]);
+    this.#declared = [table, "default"];
     this.#context = context;
   }
 

@@ -1,11 +1,11 @@
 /** Prints the entry module of each kind of program. Its static imports decide what the program holds of Riven. */
 import { existsSync } from "node:fs";
-import { dirname, extname } from "node:path";
-import { fileURLToPath } from "node:url";
+import { dirname } from "node:path";
 import { readManifest, type BuildManifest } from "../../decorators/manifest.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { VERSION } from "../../decorators/version.ts";
 import { BUNDLE_URL } from "./link.ts";
+import { ownModule } from "../loader/ownModule.ts";
 
 /** The module of each optional part of the runtime. It exports the part's name with the suffix `Part`. */
 const PART_MODULES = {
@@ -100,11 +100,6 @@ function printParts(build: BuiltParts | undefined): string {
 
 function printRewritten(path: string | undefined): string {
   return path === undefined ? "const rewritten = undefined;" : `import rewritten from ${quote(path)};`;
-}
-
-/** Locates one of Riven's modules, which is TypeScript in the repository and JavaScript in the package. */
-export function ownModule(stem: string): string {
-  return fileURLToPath(new URL(`../../${stem}${extname(import.meta.url)}`, import.meta.url));
 }
 
 function quote(value: unknown): string {

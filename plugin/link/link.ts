@@ -8,7 +8,8 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbuild";
 import { findUp } from "../../decorators/manifest.ts";
-import { bindModule, isProjectModule, isRivenFile, withCheapNames, withInlineMap } from "../loader/bindModule.ts";
+import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../loader/bindModule.ts";
+import { withCheapNames } from "../loader/binding/keepNames.ts";
 import { folderWith } from "../loader/folderWith.ts";
 import { readPackage } from "../loader/packageOf.ts";
 import { withLinesOnly } from "../loader/sourceMaps.ts";
@@ -53,8 +54,8 @@ export interface LinkedProgram {
   readonly inputs: readonly string[];
   /** The other files whose change or appearance may redirect one of its imports. */
   readonly lookups: readonly string[];
-  /** The absolute paths of those modules of Riven that contribute code, and that no `import()` defers. */
-  readonly rivenModules: readonly string[];
+  /** Says how much code each module contributes. */
+  readonly metafile: Metafile;
 }
 
 /** Links a program and writes it, with its source map. Returns its inputs. */
@@ -80,7 +81,6 @@ export function writeProgram(
  */
 export async function link(options: BundleOptions): Promise<LinkedProgram> {
   const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
-  const root = standaloneRoot ?? process.cwd();
   const inputs = new Set<string>();
   const lookups: string[] = [];
   const holdsRiven = options.withRiven === true || standaloneRoot !== undefined;
@@ -113,15 +113,12 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
         installedPackages(inputs, options),
         sources(options, inputs),
       ],
-      absWorkingDir: root,
+      absWorkingDir: standaloneRoot ?? process.cwd(),
       ...(tsconfig !== undefined && { tsconfig }),
     });
     const textOf = (file: string): string => outputFiles.find(({ path }) => path === file)?.text ?? "";
     const map = textOf(`${outfile}.map`);
     const code = withCheapNames(textOf(outfile));
-    const rivenModules = listEvaluated(metafile)
-      .map((path) => resolve(root, path))
-      .filter(isRivenFile);
     return {
       // Each worker holds the text, and one character beyond Latin-1 in a comment would double its size.
       code: holdsRiven ? withoutComments(code) : code,
@@ -129,19 +126,11 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
       map: options.withRiven === true ? withLinesOnly(map, outfile, (file) => !isProjectModule(file)) : map,
       inputs: [...inputs].sort(),
       lookups,
-      rivenModules,
+      metafile,
     };
   } catch (error) {
     throw describe(error);
   }
-}
-
-function listEvaluated({ inputs, outputs }: Metafile): readonly string[] {
-  const output = Object.values(outputs).find(({ entryPoint }) => entryPoint !== undefined);
-  const reached = new Set([output?.entryPoint ?? ""]);
-  for (const module of reached)
-    for (const { path, kind } of inputs[module]?.imports ?? []) if (kind !== "dynamic-import") reached.add(path);
-  return [...reached].filter((path) => (output?.inputs[path]?.bytesInOutput ?? 0) > 0);
 }
 
 /**

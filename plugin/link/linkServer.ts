@@ -3,9 +3,10 @@ import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { digestOfText } from "../../decorators/manifest.ts";
 import { isProjectModule } from "../loader/bindModule.ts";
+import { ownModule } from "../loader/ownModule.ts";
 import { selectSources } from "../loader/sourceMaps.ts";
-import { BUILD_PLACEHOLDER, ownModule, printServerEntry, type ServerEntry } from "./entries.ts";
-import { link } from "./link.ts";
+import { BUILD_PLACEHOLDER, printServerEntry, type ServerEntry } from "./entries.ts";
+import { link, type LinkedProgram } from "./link.ts";
 import { rewritePredictors } from "./rewritePredictors.ts";
 
 export interface BundleSources extends ServerEntry {
@@ -14,7 +15,7 @@ export interface BundleSources extends ServerEntry {
   readonly external?: readonly string[] | undefined;
 }
 
-export interface Bundle {
+export interface Bundle extends Pick<LinkedProgram, "metafile"> {
   readonly text: string;
   /** The source map, which belongs beside the bundle, with `.map` added to its name. It holds no source text. */
   readonly sourceMap: string;
@@ -22,8 +23,6 @@ export interface Bundle {
   readonly build: string;
   /** The bundled packages that ask for their own location, and so may need files that the bundle lacks. */
   readonly locating: readonly string[];
-  /** See `LinkedProgram.rivenModules`. */
-  readonly rivenModules: readonly string[];
 }
 
 /** @throws Error with the source location when a module cannot be compiled. */
@@ -32,7 +31,7 @@ export async function createBundle(sources: BundleSources): Promise<Bundle> {
   const root = dirname(modulePath);
   const outfile = join(root, "bundle.mjs");
   const predictors = rewritePredictors(root, { external });
-  const { code, map, inputs, rivenModules } = await link({
+  const { code, map, inputs, metafile } = await link({
     external,
     entry: printServerEntry(sources),
     outfile,
@@ -45,7 +44,7 @@ export async function createBundle(sources: BundleSources): Promise<Bundle> {
   const own = selectSources(map, outfile, isProjectModule);
   // The semicolons skip the added lines.
   const sourceMap = JSON.stringify({ ...own, mappings: `;;${own.mappings}`, x_riven_build: build });
-  return { text, sourceMap, build, locating: listLocating(inputs), rivenModules };
+  return { text, sourceMap, build, locating: listLocating(inputs), metafile };
 }
 
 /** Lets the monitor serve the default registry of a bundled copy of `prom-client`. Any other module stays as it is. */

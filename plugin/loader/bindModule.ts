@@ -23,8 +23,6 @@ import { exposeState } from "./binding/exposeState.ts";
 import { dependsOnRiven, moduleNameOf, packageOf, readPackage } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
 
-export { withCheapNames };
-
 export interface BoundModule {
   readonly code: string;
   /** A source map, as JSON. */

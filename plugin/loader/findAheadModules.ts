@@ -7,14 +7,12 @@ import { findSources } from "./findSources.ts";
 
 const SOURCE = /(?<!\.d)\.(?:[cm]?ts|tsx)$/;
 
-const IMPORTS_RIVEN = /\bfrom\s*["']riven["']/;
-
 export function isTypeScriptSource(file: string): boolean {
   return SOURCE.test(file) && !/[\\/]node_modules[\\/]/.test(file);
 }
 
 export function importsRiven(text: string): boolean {
-  return IMPORTS_RIVEN.test(text);
+  return /\bfrom\s*["']riven["']/.test(text);
 }
 
 export function seemsToImportAhead(text: string): boolean {

@@ -6,9 +6,7 @@
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { dirname, extname, join, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
 import { digestOfText, fingerprintOf, isCurrent, type Manifest } from "../../decorators/manifest.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import {
@@ -20,6 +18,7 @@ import {
 } from "./findAheadModules.ts";
 import { folderWith } from "./folderWith.ts";
 import { overlay, overlayFile } from "./overlay.ts";
+import { ownLoader, ownModule } from "./ownModule.ts";
 
 export interface InPlaceOptions {
   /** For a bundler: the workers' programs hold their packages, except these. Otherwise they load all from disk. */
@@ -65,7 +64,7 @@ export interface InPlaceRewrite {
 /** A program loads its modules in a burst, and a watcher asks again after an edit. */
 const SCAN_MILLISECONDS = 1000;
 
-const BUILDER = fileURLToPath(new URL(`../../tools/build/inPlaceBuilder${extname(import.meta.url)}`, import.meta.url));
+const BUILDER = ownModule("tools/build/inPlaceBuilder");
 
 const scans = new Map<string, { readonly time: number; readonly modules: readonly string[] }>();
 const builds = new Map<string, readonly BuiltApplication[]>();
@@ -151,10 +150,7 @@ function writeCache(file: string | undefined, built: readonly BuiltApplication[]
 }
 
 function runBuilder(job: InPlaceJob): readonly BuiltApplication[] {
-  // In Riven's own repository, the tools are TypeScript.
-  const tsx = (): string => pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
-  const loader = extname(BUILDER) === ".ts" ? ["--import", tsx()] : [];
-  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [...loader, BUILDER], {
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [...ownLoader(), BUILDER], {
     input: JSON.stringify(job),
     env: withoutPreloads(process.env),
     encoding: "utf8",

@@ -5,7 +5,7 @@ import { basename, dirname, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as mapping from "@jridgewell/trace-mapping";
 
-function loadMapping(): typeof mapping {
+export function loadMapping(): typeof mapping {
   return createRequire(import.meta.url)("@jridgewell/trace-mapping") as typeof mapping;
 }
 

@@ -6,7 +6,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import MagicString from "magic-string";
 import { sourceMapOf } from "../emit/text/recountLines.ts";
-import { findModule, isNamed, OUTPUT_FOLDER, outputIndex, PLAN_FILE } from "../internal.ts";
+import { OUTPUT_FOLDER, outputIndex } from "../internal.ts";
 import type { InPlaceOptions } from "../loader/rewriteInPlace.ts";
 
 /** Options of `riven/unplugin` and `riven/transformer`. */
@@ -39,11 +39,6 @@ export interface AdaptedModule {
   readonly code: string;
   /** A source map, as JSON. */
   readonly map?: string | undefined;
-}
-
-/** Tests whether a module is the `run.ts` of a protocol with a plan. */
-export function describesSystem(file: string): boolean {
-  return isNamed(basename(file), "run.ts") && findModule(dirname(file), PLAN_FILE) !== undefined;
 }
 
 /**

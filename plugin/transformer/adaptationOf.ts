@@ -27,7 +27,6 @@ import {
 import {
   adaptGenerated,
   adaptSystem,
-  describesSystem,
   printImport,
   withMap,
   type AdaptedModule,
@@ -53,7 +52,7 @@ export interface Adaptation {
 export function adaptationOf(text: string, file: string, options: AdaptOptions): Adaptation | undefined {
   const { rewrite = true } = options;
   if (isGenerated(text)) return adaptationOfGenerated(text, file, options);
-  if (rewrite && describesSystem(file)) {
+  if (rewrite && isNamed(basename(file), "run.ts") && hasPlan(dirname(file))) {
     return {
       folders: [dirname(file)],
       asWritten: [],

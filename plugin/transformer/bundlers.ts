@@ -18,33 +18,29 @@ import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
 import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
-import { nearestConfig } from "../internal.ts";
+import { nearestConfig, outputIndex } from "../internal.ts";
+import { packWorker } from "../link/linkWorker.ts";
 import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
-
-/** Returns the program of a protocol's worker threads, in the form that `attachBuild` takes. */
-export type PackWorker = (protocol: BuiltProtocol) => Promise<string>;
 
 export function createBundlerPlugins(
   options: BundlerOptions,
   framework: Framework,
   protocols: BuiltProtocols,
-  packWorker: PackWorker,
 ): UnpluginOptions[] {
-  return [attachRewrites(options, framework, protocols, packWorker), bindModules(new BoundModules(protocols))];
+  return [attachRewrites(options, framework, protocols), bindModules(new BoundModules(protocols))];
 }
 
-function attachRewrites(
-  options: BundlerOptions,
-  framework: Framework,
-  protocols: BuiltProtocols,
-  packWorker: PackWorker,
-): UnpluginOptions {
+function attachRewrites(options: BundlerOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions {
   /** Vite's server and Vitest leave the sources where they are, so workers can load those. */
   let isServed = false;
+  function pack({ folder, root, roles }: BuiltProtocol): Promise<string> {
+    const modules = { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
+    return packWorker(modules, root, options.external ?? []);
+  }
   async function printProgram(protocol: BuiltProtocol): Promise<string> {
-    const program = isServed || !protocol.isWritten ? "undefined" : `"${await packWorker(protocol)}"`;
+    const program = isServed || !protocol.isWritten ? "undefined" : `"${await pack(protocol)}"`;
     return `\nfunction ${programFunction(protocol)}() { return ${program}; }\n`;
   }
   // Vitest shows the line of an error, but does not name its file.

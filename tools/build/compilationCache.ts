@@ -2,8 +2,9 @@
  * Keeps the results of compiling a protocol between commands, for as long as all that the compiler has read stays the
  * same.
  */
-import { statSync } from "node:fs";
+import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
+import { ABSENT, fingerprintOf } from "../../decorators/manifest.ts";
 import { readCached, writeCached } from "../../plugin/internal.ts";
 import { observeDisk, stillHold, type Observation } from "./observeDisk.ts";
 
@@ -62,7 +63,7 @@ function withoutRepeats(observations: readonly Observation[]): readonly Observat
  * Every installation and every build of Riven writes the bundle anew. When Riven runs from its sources, there is none.
  */
 function identifyBundle(): string | undefined {
-  const bundle = new URL("../../plugin/bundle/compiler.cjs", import.meta.url);
-  const stats = statSync(bundle, { throwIfNoEntry: false });
-  return stats && JSON.stringify([bundle, stats.size, stats.ctimeMs]);
+  const bundle = fileURLToPath(new URL("../../plugin/bundle/compiler.cjs", import.meta.url));
+  const stamp = fingerprintOf(bundle);
+  return stamp === ABSENT ? undefined : `${bundle} ${stamp}`;
 }

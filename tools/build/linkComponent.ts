@@ -1,7 +1,7 @@
 /** Joins the sliced modules of a component into the program that the pool's workers evaluate. */
 import { isBuiltin } from "node:module";
-import { dirname, extname, resolve } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { dirname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import {
   build,
@@ -15,8 +15,9 @@ import type { PureComponent } from "../../decorators/ahead.ts";
 import { folderWith, importOf, type ComponentSource } from "../../plugin/internal.ts";
 import { isEsModule } from "../../plugin/link/link.ts";
 import { withoutComments } from "../../plugin/link/withoutComments.ts";
+import { ownModule } from "../../plugin/loader/ownModule.ts";
 
-const WORKER = fileURLToPath(new URL(`../../runtime/ahead/runPureWorker${extname(import.meta.url)}`, import.meta.url));
+const WORKER = ownModule("runtime/ahead/runPureWorker");
 
 const COMMON = {
   bundle: true,

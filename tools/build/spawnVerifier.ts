@@ -4,15 +4,14 @@
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { extname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { join } from "node:path";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
+import { ownLoader, ownModule } from "../../plugin/loader/ownModule.ts";
+import { describeCrash } from "../errorText.ts";
 import type { VerificationJob, VerificationReport } from "../verify/worker/job.ts";
 
-const here = import.meta.url;
-const MAIN = fileURLToPath(new URL(`../verify/worker/verifierMain${extname(here)}`, here));
+const MAIN = ownModule("tools/verify/worker/verifierMain");
 
 /**
  * The watchdog covers only handlers and constructors. This limit catches the rest, such as a module that never loads.
@@ -46,11 +45,9 @@ export function spawnVerifier(job: VerificationJob): VerificationReport | string
 }
 
 function spawnOnce(job: VerificationJob, activationFile: string): VerificationReport | string {
-  // In Riven's own repository the verifier is TypeScript.
-  const loader = MAIN.endsWith(".ts") ? ["--import", pathToFileURL(createRequire(here).resolve("tsx")).href] : [];
   const { output, stderr, error, status, signal } = spawnSync(
     process.execPath,
-    [...loader, `--max-old-space-size=${String(HEAP_MEGABYTES)}`, MAIN, activationFile],
+    [...ownLoader(), `--max-old-space-size=${String(HEAP_MEGABYTES)}`, MAIN, activationFile],
     {
       input: JSON.stringify(job),
       stdio: ["pipe", "ignore", "pipe", "pipe"],
@@ -66,6 +63,5 @@ function spawnOnce(job: VerificationJob, activationFile: string): VerificationRe
   if ((error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT") return TIMED_OUT;
   if (error !== undefined && status === null && signal === null)
     return `The verifier could not be started: ${error.message}`;
-  const cause = /^(?:FATAL ERROR|# Fatal|\w*Error\b).*$/m.exec(stderr)?.[0].trim();
-  return `The verifier's process ended with ${signal ?? `exit code ${String(status)}`}${cause === undefined ? "." : `: ${cause}`}`;
+  return `The verifier's process ${describeCrash(signal, status, stderr)}`;
 }

@@ -4,10 +4,8 @@
  * @module riven/unplugin
  */
 import { createUnplugin, type UnpluginInstance } from "unplugin";
-import { outputIndex } from "../../plugin/internal.ts";
 import type { BundlerOptions, RivenOptions } from "../../plugin/transformer/adaptModule.ts";
 import { createBundlerPlugins } from "../../plugin/transformer/bundlers.ts";
-import { packWorker } from "../../plugin/link/linkWorker.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
 export type { BundlerOptions, RivenOptions };
@@ -26,11 +24,7 @@ export type { BundlerOptions, RivenOptions };
  * ```
  */
 const riven: UnpluginInstance<BundlerOptions | undefined, true> = createUnplugin<BundlerOptions | undefined, true>(
-  (options = {}, { framework }) =>
-    createBundlerPlugins(options, framework, verifiedProtocols, ({ folder, root, roles }) => {
-      const modules = { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
-      return packWorker(modules, root, options.external ?? []);
-    }),
+  (options = {}, { framework }) => createBundlerPlugins(options, framework, verifiedProtocols),
 );
 
 export default riven;

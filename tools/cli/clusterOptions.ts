@@ -1,7 +1,7 @@
 /** The options and helpers that the commands for clusters share. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { hasService } from "../../plugin/internal.ts";
+import { hasService, nearestConfig, outputIndex } from "../../plugin/internal.ts";
 import { type AccessOptions, CLUSTER_FILE, readClusterFile, roleOf } from "../../runtime/index.ts";
 import type { DataOptions } from "../cluster/data/dataCommands.ts";
 import { createBundle, type Bundle, type BundleSources } from "../../plugin/link/linkServer.ts";
@@ -9,7 +9,7 @@ import { UsageError } from "../usageError.ts";
 import type { RivenCommand } from "./command.ts";
 import { displayPath, existingFolder } from "./folder.ts";
 import type { Io } from "./io.ts";
-import { loadSystem, systemFile, type LoadedSystem, modulesOf } from "./loadModules.ts";
+import { loadSystem, systemFile, type LoadedSystem } from "./loadModules.ts";
 import { wholeNumber } from "./numbers.ts";
 
 export interface ClusterOption {
@@ -113,5 +113,7 @@ export function bundleProgram(
   extras: Pick<BundleSources, "external" | "migration">,
 ): Promise<Bundle> {
   const path = existingFolder(folder, io.cwd);
-  return createBundle({ ...modulesOf(path, rewritten), schema: system.schema, generated: system.generated, ...extras });
+  const modules = { modulePath: systemFile(path), rewrittenPath: rewritten && outputIndex(path) };
+  const { schema, generated } = system;
+  return createBundle({ ...modules, tsconfig: nearestConfig(path), schema, generated, ...extras });
 }

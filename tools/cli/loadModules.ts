@@ -29,7 +29,6 @@ import {
   PLAN_FILE,
   relativePath,
   roleModules,
-  nearestConfig,
 } from "../../plugin/internal.ts";
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { displayPath } from "./folder.ts";
@@ -44,15 +43,6 @@ export function systemFile(folder: string): string {
 /** Returns the absolute path of `bench.ts` if it exists, and otherwise that of `run.ts`. */
 export function benchFile(folder: string): string {
   return findModule(folder, "bench.ts") ?? systemFile(folder);
-}
-
-/** Locates the modules of a system, for the processes that load it again. */
-export function modulesOf(folder: string, rewritten: RewrittenSystem | undefined) {
-  return {
-    modulePath: systemFile(folder),
-    rewrittenPath: rewritten && outputIndex(folder),
-    tsconfig: nearestConfig(folder),
-  };
 }
 
 /** A system and its rewrite. `rewritten` is undefined when the system is to run as written. */
@@ -215,11 +205,6 @@ function requireSameClasses(system: SystemDefinition, modules: readonly object[]
   }
 }
 
-interface OpenedSource {
-  readonly source: ProtocolSource;
-  readonly compiled: CompileResult;
-}
-
 /**
  * Compares `rewritten/` with the output that a build would write now. Returns undefined if they match or cannot be
  * compared.
@@ -265,7 +250,7 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
  * @returns undefined if the folder declares no role.
  * @throws UsageError when the project cannot be opened for another reason, such as an invalid tsconfig.json.
  */
-function readSource(folder: string, io: Io): OpenedSource | undefined {
+function readSource(folder: string, io: Io): { source: ProtocolSource; compiled: CompileResult } | undefined {
   const { result: compiled, isOpen, schema } = compileCached(folder);
   if (!isOpen) {
     const problem = compiled.diagnostics.find(({ code }) => code !== "RVN403");
@@ -301,13 +286,9 @@ async function importAll(files: readonly string[], io: Io): Promise<readonly obj
 async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
   const build = `Run riven build ${displayPath(folder, io.cwd)} first.`;
   const exported = await loadDefault(outputIndex(folder), io, build);
-  if (!isRewrittenSystem(exported)) {
-    throw new UsageError(
-      `The default export of ${displayPath(outputIndex(folder), io.cwd)} is not a rewritten system.`,
-      build,
-    );
-  }
-  return exported;
+  if (isRewrittenSystem(exported)) return exported;
+  const index = displayPath(outputIndex(folder), io.cwd);
+  throw new UsageError(`The default export of ${index} is not a rewritten system.`, build);
 }
 
 /** Loads the default export of one of the user's modules. */

@@ -9,7 +9,6 @@ import { replaceFiles } from "./replaceFiles.ts";
 export interface WriteReport {
   readonly written: readonly string[];
   readonly removed: readonly string[];
-  readonly unchanged: readonly string[];
 }
 
 /**
@@ -37,10 +36,5 @@ export function writeEmitted(root: string, folder: string, files: readonly Emitt
   );
   const stale = differences.filter(({ kind }) => kind === "stale").map(({ path }) => path);
   for (const path of stale) rmSync(join(root, path), { force: true });
-  const written = changed.map(({ path }) => path);
-  return {
-    written,
-    removed: stale,
-    unchanged: files.map(({ path }) => path).filter((path) => !written.includes(path)),
-  };
+  return { written: changed.map(({ path }) => path), removed: stale };
 }

@@ -2,10 +2,10 @@
  * Edits a module without adding or removing a line, so that stack traces keep their line numbers even without a source
  * map. `magic-string` is an ES module, which a user's Jest could not load from here.
  */
-import { createRequire } from "node:module";
 import type { Node } from "@babel/types";
 import type * as mapping from "@jridgewell/trace-mapping";
 import { linesOf, lineStarts } from "../lines.ts";
+import { loadMapping } from "../sourceMaps.ts";
 import { closest, endOf, startOf, type Path } from "./syntax.ts";
 
 interface Edit {
@@ -93,9 +93,7 @@ export class Edits {
 
   /** Turns a source map of the unedited module into one of the edited module, as JSON. */
   shift(input: mapping.SectionedSourceMapInput, url?: string): string {
-    const require = createRequire(import.meta.url);
-    const { AnyMap, decodedMap, encodedMap, presortedDecodedMap } =
-      require("@jridgewell/trace-mapping") as typeof mapping;
+    const { AnyMap, decodedMap, encodedMap, presortedDecodedMap } = loadMapping();
     const traced = new AnyMap(input, url);
     const map = decodedMap(traced);
     const lines = lineStarts(this.source);

@@ -2,10 +2,9 @@
  * Finds the author's names of the variables that esbuild has renamed. Its helpers use globals such as `Symbol` and
  * `Object`, so it compiles a module's own `class Symbol {}` to `class Symbol2 {}`, even without bundling.
  */
-import { createRequire } from "node:module";
 import type { Identifier } from "@babel/types";
-import type * as mapping from "@jridgewell/trace-mapping";
 import { linesOf } from "../lines.ts";
+import { loadMapping } from "../sourceMaps.ts";
 import { startOf } from "./syntax.ts";
 
 /** Returns the name that an identifier has in the author's text. */
@@ -27,7 +26,7 @@ export function writtenNames(source: string, readMap: () => string | undefined):
 }
 
 function openMap(readMap: () => string | undefined): (line: number, column: number) => string | null {
-  const { AnyMap, originalPositionFor } = createRequire(import.meta.url)("@jridgewell/trace-mapping") as typeof mapping;
+  const { AnyMap, originalPositionFor } = loadMapping();
   try {
     const map = new AnyMap(readMap() ?? "");
     return (line, column) => originalPositionFor(map, { line, column }).name;

@@ -1,17 +1,31 @@
 /** Bounds the source lines of Riven that each kind of program evaluates. A file counts whole, with its comments. */
 import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import type { Metafile } from "esbuild";
 import { createBundle } from "../../../plugin/link/linkServer.ts";
 import { linkWorker } from "../../../plugin/link/linkWorker.ts";
+import { isRivenFile } from "../../../plugin/loader/bindModule.ts";
+
+/** Lists the modules of Riven that contribute code, and that no `import()` defers. */
+function listEvaluated({ inputs, outputs }: Metafile, root: string): readonly string[] {
+  const output = Object.values(outputs).find(({ entryPoint }) => entryPoint !== undefined);
+  const reached = new Set([output?.entryPoint ?? ""]);
+  for (const module of reached)
+    for (const { path, kind } of inputs[module]?.imports ?? []) if (kind !== "dynamic-import") reached.add(path);
+  const evaluated = [...reached].filter((path) => (output?.inputs[path]?.bytesInOutput ?? 0) > 0);
+  return evaluated.map((path) => resolve(root, path)).filter(isRivenFile);
+}
 
 async function modulesOfWorker(service: string): Promise<readonly string[]> {
   const built = { roles: [resolve(service)], rewritten: resolve(service, "../rewritten/index.ts") };
-  return (await linkWorker(built, { outfile: resolve("worker.mjs") })).rivenModules;
+  const { metafile } = await linkWorker(built, { outfile: resolve("worker.mjs") });
+  return listEvaluated(metafile, ".");
 }
 
 async function modulesOfServer(folder: string): Promise<readonly string[]> {
   const built = { modulePath: resolve(folder, "run.ts"), rewrittenPath: resolve(folder, "rewritten/index.ts") };
-  return (await createBundle({ ...built, schema: undefined, tsconfig: undefined })).rivenModules;
+  const { metafile } = await createBundle({ ...built, schema: undefined, tsconfig: undefined });
+  return listEvaluated(metafile, folder);
 }
 
 const PROGRAMS = [

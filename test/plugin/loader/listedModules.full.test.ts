@@ -93,9 +93,7 @@ it("lists the modules before a build, and follows edits", () => {
 });
 
 it("leaves the other modules alone in a bundle and under Jest", async () => {
-  const plugin = createUnplugin<undefined, true>((_, { framework }) =>
-    createBundlerPlugins({}, framework, protocols, () => Promise.resolve("")),
-  );
+  const plugin = createUnplugin<undefined, true>((_, { framework }) => createBundlerPlugins({}, framework, protocols));
   const options = { entryPoints: [source("main"), source("helpers/soon")], outdir: "out", write: false } as const;
   const bundle = async (plugins = [plugin.esbuild(undefined)]): Promise<readonly string[]> =>
     (await build({ ...options, entryPoints: [...options.entryPoints], plugins })).outputFiles.map(({ text }) => text);

@@ -1,10 +1,9 @@
 import { rmSync } from "node:fs";
 import { Option } from "commander";
-import { sourceFiles, wrap } from "../../../plugin/diagnostics/index.ts";
+import { isError, sourceFiles, wrap } from "../../../plugin/diagnostics/index.ts";
 import {
   compile,
   compileProject,
-  type CompileResult,
   declaresUnordered,
   EMPTY_PLAN,
   hasService,
@@ -139,12 +138,12 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   const planned = compileProject(open, analysis);
   if (planned.protocol.roles.some(({ isService }) => isService))
     return planServices(open, planned, { ...options, signal, leastShare: options.check && GOOD_ENOUGH }, context);
-  const existing = planPath === undefined || hasError(planned) ? undefined : planned;
+  const existing = planPath === undefined || planned.diagnostics.some(isError) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
   const compiled =
     isPlanBroken && options.check === undefined ? compileProject({ ...open, plan: undefined }, analysis) : planned;
   const { root, protocol, diagnostics } = compiled;
-  if (hasError(compiled)) return { diagnostics, root, text: "", result: null };
+  if (diagnostics.some(isError)) return { diagnostics, root, text: "", result: null };
 
   const program = { ...programOf(open, protocol, clients), signal };
   progress("profiling the protocol ...");
@@ -266,10 +265,6 @@ function requireUsableOptions(options: PlanOptions, path: string): void {
 function hasCostlyHandler(role: string, { roles }: Profile, tooCheap: readonly CheapHandlers[]): boolean {
   const cheap = tooCheap.find((found) => found.role === role)?.handlers.map(({ name }) => name) ?? [];
   return roles[role]?.ran.some((handler) => !cheap.includes(handler)) === true;
-}
-
-function hasError({ diagnostics }: CompileResult): boolean {
-  return diagnostics.some(({ severity }) => severity === "error");
 }
 
 function findShortfall({ existing, original, best }: Prediction): string | undefined {

@@ -1,6 +1,6 @@
 /** The runs of the user's command that `riven plan` needs: a profile, a recording with an edit, and timed runs. */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { extname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import type { EditedFile } from "../../../plugin/internal.ts";
 import { OVERLAY_VARIABLE } from "../../../plugin/loader/overlay.ts";
 import { temporaryDirectory } from "../../../runtime/threads/index.ts";
@@ -9,7 +9,7 @@ import { PROFILE_VARIABLE, type ProcessProfile } from "./processProfile.ts";
 import { recordCommand, type RecordedRun } from "./recordCommand.ts";
 import { ACTIVATION, runUserCommand, type CommandSettings } from "./runUserCommand.ts";
 
-const PROFILER = new URL(`./profileProcess${extname(import.meta.url)}`, import.meta.url);
+const PROFILER = "tools/cli/inPlace/profileProcess";
 
 /** Further pairs of runs are made while they have taken less time than this. */
 const PAIRS = { least: 3, most: 7, seconds: 30 };
@@ -57,7 +57,7 @@ export class CommandRunner {
         "For a server, press Ctrl-C, and name a script that starts it, sends it some load and stops it.",
     );
     try {
-      await this.#runPlain([PROFILER], { [PROFILE_VARIABLE]: directory.path });
+      await this.#runPlain(PROFILER, { [PROFILE_VARIABLE]: directory.path });
       const texts = readdirSync(directory.path).map((name) => readFileSync(join(directory.path, name), "utf8"));
       return texts.map((text) => JSON.parse(text) as ProcessProfile);
     } finally {
@@ -78,7 +78,7 @@ export class CommandRunner {
       const variables = { [OVERLAY_VARIABLE]: overlay };
       this.context.progress("testing the edit with the command's calls ...");
       // This run also fills the compiler's cache.
-      const recorded = await recordCommand(this.command, this.#settings([], variables));
+      const recorded = await recordCommand(this.command, this.#settings(variables));
       this.signal.throwIfAborted();
       const { failure, violations, functions } = recorded;
       const isSound = failure === undefined && violations.length === 0;
@@ -95,37 +95,37 @@ export class CommandRunner {
     const deadline = performance.now() + PAIRS.seconds * 1000;
     while (seconds.length < PAIRS.least || (seconds.length < PAIRS.most && performance.now() < deadline)) {
       this.context.progress(`timing the command without and with the edit, round ${String(seconds.length + 1)} ...`);
-      const plain = await this.#runPlain([ACTIVATION], {});
-      const { seconds: edited, failure } = await this.#run([ACTIVATION], variables);
+      const plain = await this.#runPlain(ACTIVATION, {});
+      const { seconds: edited, failure } = await this.#run(ACTIVATION, variables);
       if (failure !== undefined) return { seconds: [], failure };
       seconds.push({ plain, edited });
     }
     return { seconds, failure: undefined };
   }
 
-  async #runPlain(preloads: readonly URL[], variables: CommandSettings["variables"]): Promise<number> {
-    const { seconds, failure } = await this.#run(preloads, variables);
+  async #runPlain(preload: string, variables: CommandSettings["variables"]): Promise<number> {
+    const { seconds, failure } = await this.#run(preload, variables);
     if (failure !== undefined) throw new FailedCommand(`${this.command.join(" ")} ${failure}`, this.#output);
     return seconds;
   }
 
   async #run(
-    preloads: readonly URL[],
+    preload: string,
     variables: CommandSettings["variables"],
   ): Promise<{ readonly seconds: number; readonly failure: string | undefined }> {
     const start = performance.now();
-    const failure = await runUserCommand(this.command, this.#settings(preloads, variables));
+    const failure = await runUserCommand(this.command, { ...this.#settings(variables), preload });
     this.signal.throwIfAborted();
     return { seconds: (performance.now() - start) / 1000, failure };
   }
 
-  #settings(preloads: readonly URL[], variables: CommandSettings["variables"]): CommandSettings {
+  #settings(variables: CommandSettings["variables"]): Omit<CommandSettings, "preload"> {
     const { io, verbose } = this.context;
     this.#output = "";
     const write = (text: string): void => {
       this.#output = (this.#output + text).slice(-KEPT_OUTPUT);
       if (verbose) io.err(text);
     };
-    return { cwd: io.cwd, preloads, variables, write, signal: this.signal };
+    return { cwd: io.cwd, variables, write, signal: this.signal };
   }
 }

@@ -22,12 +22,12 @@ export interface RecordedRun {
 
 export async function recordCommand(
   command: readonly string[],
-  settings: Omit<CommandSettings, "preloads">,
+  settings: Omit<CommandSettings, "preload">,
 ): Promise<RecordedRun> {
   const directory = temporaryDirectory("riven-recording-");
   try {
     const variables = { ...settings.variables, [RECORDING_VARIABLE]: directory.path };
-    const failure = await runUserCommand(command, { ...settings, variables, preloads: [ACTIVATION] });
+    const failure = await runUserCommand(command, { ...settings, variables, preload: ACTIVATION });
     const entries = readRecording(directory.path) as readonly AheadEntry[];
     const found = [
       ...entries.filter((entry) => entry.kind === "violation"),

@@ -1,19 +1,18 @@
 /** Runs the command after `--`, for `riven verify` and `riven plan`. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { createRequire } from "node:module";
-import { extname } from "node:path";
 import { pathToFileURL } from "node:url";
+import { ownLoader, ownModule } from "../../../plugin/loader/ownModule.ts";
 import { errorText } from "../../errorText.ts";
 import { UsageError } from "../../usageError.ts";
 
 /** Activates `Ahead` in the modules that Node loads, so that a command needs no `riven/register` of its own. */
-export const ACTIVATION = new URL(`../../../plugin/loader/registerInPlace${extname(import.meta.url)}`, import.meta.url);
+export const ACTIVATION = "plugin/loader/registerInPlace";
 
 export interface CommandSettings {
   readonly cwd: string;
-  /** The modules that each of its Node processes imports first. */
-  readonly preloads: readonly URL[];
+  /** The module of Riven that each of its Node processes imports first. */
+  readonly preload: string;
   readonly variables: { readonly [name: string]: string };
   /** Receives both of its output streams. */
   readonly write: (text: string) => void;
@@ -28,18 +27,13 @@ export interface CommandSettings {
  */
 export async function runUserCommand(
   command: readonly string[],
-  { cwd, preloads, variables, write, signal: interruption }: CommandSettings,
+  { cwd, preload, variables, write, signal: interruption }: CommandSettings,
 ): Promise<string | undefined> {
   const [program, ...args] = command;
   if (program === undefined)
     throw new UsageError("There is no command after --.", "Name your tests or a script, as in -- npm test");
-  // In Riven's own repository, the preloads are TypeScript.
-  const isSource = preloads.some(({ pathname }) => pathname.endsWith(".ts"));
-  const loaders = isSource ? [pathToFileURL(createRequire(import.meta.url).resolve("tsx"))] : [];
-  const options = [
-    process.env["NODE_OPTIONS"] ?? "",
-    ...[...loaders, ...preloads].map(({ href }) => `--import=${href}`),
-  ];
+  const imported = `--import=${pathToFileURL(ownModule(preload)).href}`;
+  const options = [process.env["NODE_OPTIONS"] ?? "", ...ownLoader(), imported];
   const env = { ...process.env, ...variables, NODE_OPTIONS: options.join(" ").trim() };
   // On Windows, npm is a batch file, which needs a shell.
   const child = spawn(program, args, {

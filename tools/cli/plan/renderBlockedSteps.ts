@@ -9,7 +9,7 @@ import {
   wrap,
 } from "../../../plugin/diagnostics/index.ts";
 import { type BlockedStep, type BlockedSteps, type Prediction, UNORDERED } from "../../../plugin/internal.ts";
-import { printPlace } from "../../../plugin/model/index.ts";
+import { printPlace, type Span } from "../../../plugin/model/index.ts";
 
 export interface RefusalStyle {
   readonly sources: Sources;
@@ -38,12 +38,15 @@ function renderStep(step: BlockedStep, options: RefusalStyle): readonly string[]
       renderRefusals(refusals, options),
     ];
   // The refusals are about moving the whole handler, so their helps lead away from dividing it.
-  const ties = shared.map(({ field, span, handlers }) => {
-    const place = printPlace({ ...span, file: options.sources.name(span.file) });
-    return wrap(`${place}: \`${field}\`, which is also used by ${quoted(handlers)}`, "  ", "    ");
-  });
+  const ties = shared.map(({ field, span, handlers }) =>
+    wrap(`${placeOf(span, options)}: \`${field}\`, which is also used by ${quoted(handlers)}`, "  ", "    "),
+  );
   const lead = `${describeStep(step)} ${DIVIDE_HANDLER} ${guide} shows the edit. This state ties the handler to main now:`;
   return [wrap(lead), ties.join("\n")];
+}
+
+export function placeOf(span: Span, { sources }: RefusalStyle): string {
+  return printPlace({ ...span, file: sources.name(span.file) });
 }
 
 function quoted(names: readonly string[]): string {
@@ -78,7 +81,7 @@ function describeStep({ role, edit, component, moves, by }: BlockedStep): string
 }
 
 export function renderRefusals(refusals: readonly Diagnostic[], { sources, colours }: RefusalStyle): string {
-  const colour = colours.bold("text") !== "text";
+  const colour = colours.isColorSupported;
   const shown = refusals.slice(0, REFUSALS).map((refusal) => renderDiagnostic(refusal, sources, { colour }));
   const hidden = refusals.length - shown.length;
   return [...shown, ...(hidden > 0 ? [`--json lists ${count(hidden, "more refusal")}.`] : [])].join("\n\n");

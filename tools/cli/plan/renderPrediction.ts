@@ -1,12 +1,11 @@
 /** Renders the result of `riven plan`. */
 import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
-import { printPlace, type Span } from "../../../plugin/model/index.ts";
 import { TOLERANCE } from "../../performance/optimizer/allocate.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
 import { printMicroseconds } from "../../performance/printMicroseconds.ts";
-import { renderBlockedSteps, renderRefusals, type RefusalStyle } from "./renderBlockedSteps.ts";
-import { describeImbalance, describeWorkload } from "./renderThreads.ts";
+import { placeOf, renderBlockedSteps, renderRefusals, type RefusalStyle } from "./renderBlockedSteps.ts";
+import { describeImbalance, describeWorkload, printShare } from "./renderThreads.ts";
 
 export interface RenderOptions extends RefusalStyle {
   readonly showsCurve: boolean;
@@ -70,7 +69,7 @@ function renderComponents({ components }: PredictedPlan, { dim }: Colours): stri
     components[i - 1]?.role === role ? "" : `${role} × ${String(nodes)}`,
     moves.length === 0 ? name : `${name}: ${abbreviate(moves, ", ")}`,
     by === null ? "" : `by ${by}, into ${String(partitions)}`,
-    `${String(Math.round(load * 100))} %`,
+    printShare(load),
     `${printMicroseconds(microseconds)} µs`,
   ]);
   const table = [["role", "component", "partitions", "load", "per command"], ...rows];
@@ -103,10 +102,9 @@ function printRate(perSecond: number): string {
 
 function hotKeyOf({ role, name, by, hotKey }: PredictedComponent): readonly string[] {
   if (hotKey === null) return [];
-  const share = String(Math.round(hotKey.share * 100));
-  return [
-    `Hot key: ${share} % of the messages to ${role}.${name} have the same ${by ?? "key"}, ${JSON.stringify(hotKey.value)}.`,
-  ];
+  const { share, value } = hotKey;
+  const messages = `${printShare(share)} of the messages to ${role}.${name}`;
+  return [`Hot key: ${messages} have the same ${by ?? "key"}, ${JSON.stringify(value)}.`];
 }
 
 function imbalanceOf({ role, name, partitions, imbalance }: PredictedComponent): readonly string[] {
@@ -145,7 +143,7 @@ function pausesOf({ role, name, pauses }: PredictedComponent): readonly string[]
         ? `${rounds.toFixed(1)} times per command`
         : `once in ${String(Number((1 / rounds).toPrecision(2)))} commands`;
     const loan = entries === 0 ? "" : `, borrowing ${String(entries)} ${entries === 1 ? "entry" : "entries"}`;
-    return `  ${handler}: ${rate}${loan}, for ${String(Math.round(share * 100))} % of the time`;
+    return `  ${handler}: ${rate}${loan}, for ${printShare(share)} of the time`;
   });
   return lines.length === 0 ? [] : [`These handlers pause all partitions of ${role}.${name}:`, ...lines];
 }
@@ -153,10 +151,6 @@ function pausesOf({ role, name, pauses }: PredictedComponent): readonly string[]
 function renderLimit({ message, refusal, span }: Limit, options: RenderOptions): string {
   if (refusal === null) return wrap(`Limit: ${message} (${placeOf(span, options)}).`, "", "  ");
   return `Limit: the compiler refuses to partition it.\n\n${renderRefusals([refusal], options)}`;
-}
-
-function placeOf(span: Span, { sources }: RenderOptions): string {
-  return printPlace({ ...span, file: sources.name(span.file) });
 }
 
 function renderSuggestion(

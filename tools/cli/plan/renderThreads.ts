@@ -59,7 +59,7 @@ export function describeWorkload(workload: string | null): string {
   return "The workload is generated clients, which call the handlers at random with a few invented keys; describe the real one in bench.ts.";
 }
 
-function printShare(share: number): string {
+export function printShare(share: number): string {
   return `${String(Math.round(share * 100))} %`;
 }
 

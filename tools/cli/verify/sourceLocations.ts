@@ -1,9 +1,10 @@
 /** Locates the handlers of a counterexample in the author's source and in the generated components. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { eachMapping, TraceMap } from "@jridgewell/trace-mapping";
 import { coordinationKind, messageOf, resumptionOf } from "../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../simulator/index.ts";
+import { readText } from "../../../plugin/diagnostics/index.ts";
 import { OUTPUT_FOLDER } from "../../../plugin/internal.ts";
 import { findMethod } from "../../viz/findMethod.ts";
 
@@ -78,7 +79,7 @@ function methodOf({ deployment }: SimulatedRun, role: string, route: string): st
 function locateMethod(files: readonly string[], owner: unknown, method: string): SourceLocation | undefined {
   if (typeof owner !== "function" || owner.prototype === undefined) return undefined;
   for (const file of Object.hasOwn(owner.prototype as object, method) ? files : []) {
-    const place = findMethod(readOrEmpty(file), owner.name, method);
+    const place = findMethod(readText(file) ?? "", owner.name, method);
     if (place !== undefined) return { name: `${owner.name}.${method}`, file, ...place };
   }
   return locateMethod(files, Object.getPrototypeOf(owner), method);
@@ -89,21 +90,12 @@ function sourceLinesOf(
   { file, line, endLine }: SourceLocation,
   original: string,
 ): readonly [number, number] | undefined {
-  const map = readOrEmpty(`${file}.map`);
-  if (map === "") return undefined;
+  const map = readText(`${file}.map`);
+  if (!map) return undefined;
   const lines: number[] = [];
   eachMapping(new TraceMap(map), ({ generatedLine, source, originalLine }) => {
     if (generatedLine < line || generatedLine > endLine || source === null) return;
     if (relative(resolve(dirname(file), source), original) === "") lines.push(originalLine);
   });
   return lines.length === 0 ? undefined : [Math.min(...lines), Math.max(...lines)];
-}
-
-/** Returns "" for an unreadable file, so that the report only omits its location. */
-function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
 }

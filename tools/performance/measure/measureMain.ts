@@ -1,8 +1,14 @@
 /** The measuring process. It receives one job from its parent, and exits when the parent disconnects. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
-import { defaultOf, type ImportModule } from "../../cluster/importedModule.ts";
+import {
+  deploy,
+  type Deployment,
+  type Program,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
+import { defaultOf, systemIn, type ImportModule } from "../../cluster/importedModule.ts";
 import { errorText } from "../../errorText.ts";
 import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 import { calibrate } from "./calibrate.ts";
@@ -40,46 +46,35 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
     const system = await loadSystem(job.workload, importModule);
     const { rewrittenModule: path, partitions } = "rewrittenModule" in job ? job : AS_WRITTEN;
     const rewritten = path === undefined ? undefined : (defaultOf(await importModule(path)) as RewrittenSystem);
-    const { clients } = job.workload;
-    switch (job.kind) {
-      // These run classes that the loader has not bound, which the runtime would not deploy.
-      case "direct":
-        report({ result: await callDirectly(system, job, takeTurn) });
-        break;
-      case "methods":
-        report({ result: await timeMethods(system, job.file) });
-        break;
-      case "threads":
-        report({ result: await callOnThreads({ system, rewritten }, job, takeTurn) });
-        break;
-      case "standIn":
-        standIn(deploy(system, { rewritten, partitions, clients }), job);
-        break;
-      default:
-        report({ result: await perform(job, deploy(system, { rewritten, partitions, clients })) });
-    }
+    const deployed = (): Deployment => deploy(system, { rewritten, partitions, clients: job.workload.clients });
+    if (job.kind === "standIn") standIn(deployed(), job);
+    else report({ result: await perform(job, { system, rewritten }, deployed) });
   } catch (error) {
     reportError(error);
   }
 }
 
-async function perform(
-  job: Exclude<Job, { readonly kind: "direct" | "methods" | "threads" }>,
-  deployment: Deployment,
-): Promise<Results[Job["kind"]]> {
+async function perform(job: Job, program: Program, deployed: () => Deployment): Promise<Results[Job["kind"]]> {
   switch (job.kind) {
+    // These run classes that the loader has not bound, which the runtime would not deploy.
+    case "direct":
+      return callDirectly(program.system, job, takeTurn);
+    case "methods":
+      return timeMethods(program.system, job.file);
+    case "threads":
+      return callOnThreads(program, job, takeTurn);
     case "profile":
       return {
-        ...takeProfile(deployment, job.workload),
+        ...takeProfile(deployed(), job.workload),
         calibration: await calibrate(),
-        hasGeneratedClients: deployment.system.generated !== undefined,
+        hasGeneratedClients: program.system.generated !== undefined,
       };
     case "record":
-      return record(deployment, job, (progress) => report({ progress }));
+      return record(deployed(), job, (progress) => report({ progress }));
     case "calls":
-      return recordCalls(deployment, job);
+      return recordCalls(deployed(), job);
     case "replay":
-      return replay(deployment, job, { connect: await startStandIns(job), takeTurn });
+      return replay(deployed(), job, { connect: await startStandIns(job), takeTurn });
   }
 }
 
@@ -120,15 +115,10 @@ async function loadSystem(
   { schema, generated, systemModule }: Workload,
   importModule: ImportModule,
 ): Promise<SystemDefinition> {
-  const declared = systemModule === undefined ? undefined : defaultOf(await importModule(systemModule));
-  if (systemModule !== undefined && !isSystem(declared)) throw new Error("Its default export is not a system.");
-  if (isSystem(declared) && declared.clients !== undefined) return { ...declared, schema };
+  const declared = systemModule === undefined ? undefined : systemIn(await importModule(systemModule));
+  if (declared?.clients !== undefined) return { ...declared, schema };
   if (generated === undefined) throw new Error("The system has no clients.");
   const modules: object[] = [];
   for (const path of generated.modules) modules.push(await importModule(path));
-  return generateSystem(generated.spec, modules, "load", isSystem(declared) ? declared : undefined);
-}
-
-function isSystem(value: unknown): value is SystemDefinition {
-  return typeof value === "object" && value !== null && "roles" in value && "name" in value;
+  return generateSystem(generated.spec, modules, "load", declared);
 }

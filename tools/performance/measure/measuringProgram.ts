@@ -1,21 +1,21 @@
 /** Bundles a protocol with the measuring code, and runs each measurement in a fresh process. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { extname, join } from "node:path";
+import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
 import { withoutPreloads } from "../../../decorators/nodeOptions.ts";
 import { temporaryDirectory } from "../../../runtime/index.ts";
 import { bundleModules } from "../../../plugin/link/link.ts";
+import { ownModule } from "../../../plugin/loader/ownModule.ts";
+import { describeCrash } from "../../errorText.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { nodeOn } from "./cores.ts";
 import { FailedWorkload } from "./failedWorkload.ts";
 import type { Job, Report, Results, Workload } from "./measurements.ts";
 import type { Turns } from "./turns.ts";
 
-const here = import.meta.url;
-const MAIN = fileURLToPath(new URL(`./measureMain${extname(here)}`, here));
+const MAIN = ownModule("tools/performance/measure/measureMain");
 
 /** Ends a handler that never returns. */
 const TIMEOUT_MINUTES = 10;
@@ -110,11 +110,8 @@ async function runJob<J extends Job>(
   signal?.throwIfAborted();
   const [answer] = answers;
   if (answer === undefined) {
-    const cause = /^(?:FATAL ERROR|# Fatal|\w*Error\b).*$/m.exec(errors)?.[0].trim();
-    const end = child.signalCode ?? `exit code ${String(child.exitCode)}`;
-    throw new UsageError(
-      `The process that measures the protocol ended with ${end}${cause === undefined ? "." : `: ${cause}`}`,
-    );
+    const crash = describeCrash(child.signalCode, child.exitCode, errors);
+    throw new UsageError(`The process that measures the protocol ${crash}`);
   }
   if ("result" in answer) return answer.result as Results[J["kind"]];
   if (!answer.isStalled) throw new UsageError(`The workload cannot be run: ${answer.error}`);

@@ -238,15 +238,11 @@ class Counter implements Probe {
   #sent: Message[] = [];
   #calls: (readonly [name: string, counts: CallCounts])[] = [];
 
-  readonly #variants: readonly Variant[];
-
   constructor(
-    variants: readonly Variant[],
+    private readonly variants: readonly Variant[],
     private readonly parts: readonly string[],
     private readonly deployment: Deployment,
-  ) {
-    this.#variants = variants;
-  }
+  ) {}
 
   readonly observer: StateObserver = {
     maxHolders: 4,
@@ -275,7 +271,7 @@ class Counter implements Probe {
   readonly applied = (station: Station, input: Input): void => {
     station.sync(); // so that the messages leave with the activation that sent them
     const { role, number } = station.host.instance;
-    const handler = handlerOf(station, input, this.#variants);
+    const handler = handlerOf(station, input, this.variants);
     const ran = entry(this.ran, role, () => new Set<string>());
     for (const name of input.kind === "start" ? station.host.startHandlers : [handler]) ran.add(name);
     const history = entry(this.#histories, station.host.instance, () => new StateHistory(station.host, this.parts));

@@ -1,6 +1,6 @@
 /** Loads the workloads and the rewritten system from an author's compiled modules. */
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
-import { defaultOf } from "../../cluster/importedModule.ts";
+import { defaultOf, systemIn } from "../../cluster/importedModule.ts";
 import type { LoadedCode } from "../../simulator/index.ts";
 import { isolatedFieldsOf } from "../campaign/isolation.ts";
 import { reloadWorkload, workloadsOf, type Workload } from "../campaign/workloads.ts";
@@ -59,11 +59,4 @@ export async function loadProgram(
   });
   const loadRewritten = async (): Promise<RewrittenSystem> => defaultOf(await load(rewrittenModule)) as RewrittenSystem;
   return { workloads, loadRewritten, counter };
-}
-
-function systemIn(module: Module): SystemDefinition {
-  const value = defaultOf(module);
-  if (typeof value === "object" && value !== null && "roles" in value && "name" in value)
-    return value as SystemDefinition;
-  throw new Error("Its default export is not a system.");
 }

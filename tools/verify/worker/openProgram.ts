@@ -28,8 +28,8 @@ export async function openProgram(
   const counter = new BranchCounter();
   const folder = dirname(dirname(rewrittenModule));
   // The output is probed too, because V8 quotes code in messages such as `(a || b).f is not a function`.
-  const rewrite = (path: string, text: string): Promise<string> =>
-    Promise.resolve(isProjectModule(path) ? probeBranches(text, relative(folder, path), counter.sites) : text);
+  const rewrite = (path: string, text: string): string =>
+    isProjectModule(path) ? probeBranches(text, relative(folder, path), counter.sites) : text;
   const bundle = (
     paths: readonly string[],
     ...calls: readonly ("require" | "import")[]

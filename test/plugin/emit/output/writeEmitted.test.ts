@@ -39,7 +39,6 @@ describe("writeEmitted", () => {
     expect(writeEmitted(root, "out", files)).toEqual({
       written: ["out/a.ts", "out/a.ts.map", "out/index.ts"],
       removed: [],
-      unchanged: [],
     });
     expect(readdirSync(join(root, "out")).sort()).toEqual(["a.ts", "a.ts.map", "index.ts"]);
     expect(withoutChecksum(readFileSync(join(root, "out/a.ts"), "utf8"))).toBe(files[0]?.text);
@@ -49,7 +48,7 @@ describe("writeEmitted", () => {
     writeEmitted(root, "out", files);
     const path = join(root, "out/a.ts");
     utimesSync(path, 1000, 1000);
-    expect(writeEmitted(root, "out", files).unchanged).toHaveLength(3);
+    expect(writeEmitted(root, "out", files)).toEqual({ written: [], removed: [] });
     expect(statSync(path).mtimeMs).toBe(1_000_000);
   });
 
@@ -59,7 +58,6 @@ describe("writeEmitted", () => {
     expect(writeEmitted(root, "out", changed)).toEqual({
       written: ["out/a.ts"],
       removed: ["out/old.ts", "out/old.ts.map"],
-      unchanged: ["out/a.ts.map", "out/index.ts"],
     });
     expect(readdirSync(join(root, "out")).sort()).toEqual(["a.ts", "a.ts.map", "index.ts"]);
   });

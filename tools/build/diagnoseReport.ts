@@ -18,32 +18,19 @@ const LONGEST_DETAIL = 180;
 export function diagnoseReport(report: VerificationReport, compiled: Compiled): readonly Diagnostic[] {
   const { counterexample, unstableRoute, brokenOutput, caveats, skipped, runs, unfinishedRuns } = report;
   const plan = planSpan(compiled, undefined);
-  const errors = [
-    ...(counterexample === undefined ? [] : [diagnoseCounterexample(counterexample, compiled)]),
-    ...(brokenOutput === undefined
-      ? []
-      : [
-          createDiagnostic("RVN432", "the rewritten protocol does not start, although the original does", plan, {
-            scenario: [brokenOutput],
-            help: "follow the note, which may concern an argument in `run.ts`. Otherwise, remove the step from the plan.",
-          }),
-        ]),
-    ...(unstableRoute === undefined
-      ? []
-      : [
-          createDiagnostic(
-            "RVN433",
-            `the key of \`${unstableRoute.handler}\` changes when the modules are loaded again`,
-            planSpan(compiled, unstableRoute.handler),
-            {
-              scenario: [
-                asNote(unstableRoute.summary),
-                "two processes could send the same message to different partitions.",
-              ],
-            },
-          ),
-        ]),
-  ];
+  const errors = counterexample === undefined ? [] : [diagnoseCounterexample(counterexample, compiled)];
+  if (brokenOutput !== undefined) {
+    const message = "the rewritten protocol does not start, although the original does";
+    const help =
+      "follow the note, which may concern an argument in `run.ts`. Otherwise, remove the step from the plan.";
+    errors.push(createDiagnostic("RVN432", message, plan, { scenario: [brokenOutput], help }));
+  }
+  if (unstableRoute !== undefined) {
+    const { handler, summary } = unstableRoute;
+    const message = `the key of \`${handler}\` changes when the modules are loaded again`;
+    const scenario = [asNote(summary), "two processes could send the same message to different partitions."];
+    errors.push(createDiagnostic("RVN433", message, planSpan(compiled, handler), { scenario }));
+  }
   const runaways = caveats
     .filter(({ kind }) => kind === "runaway")
     .map(({ handler, summary }) =>

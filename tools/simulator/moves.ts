@@ -80,7 +80,7 @@ export class Moves {
     const { network, forwards, clients, incarnations, injector, cluster } = this.#options;
     const moves: Move[] = network.arrivals();
     if (forwards.resendable.length > 0) moves.push({ kind: "resend" });
-    for (const client of clients) if (client.mayIssue) moves.push(this.#operation(client));
+    for (const client of clients) if (client.mayIssue) moves.push({ kind: "operation", client });
     for (const instance of incarnations.unstarted) {
       if (!cluster.isStopped(instance)) moves.push({ kind: "start", instance });
     }
@@ -106,11 +106,7 @@ export class Moves {
 
   /** Lets each blocked client stop waiting for its replies and issue its next operation. */
   #giveUp(moves: Move[]): void {
-    for (const client of this.#options.clients) if (client.isStuck) moves.push(this.#operation(client));
-  }
-
-  #operation(client: SimulatedClient): Move {
-    return { kind: "operation", client };
+    for (const client of this.#options.clients) if (client.isStuck) moves.push({ kind: "operation", client });
   }
 
   #addTimers(moves: Move[], atQuiescence: boolean): void {

@@ -1,8 +1,8 @@
 /** Injects crashes and network faults into a run, repairs them, and finally heals the system. */
 import type { DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import type { SimulatedCluster } from "../simulatedCluster.ts";
 import type { FaultProfile, CrashScope } from "./faultProfile.ts";
-import { Delays } from "./delays.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Incarnations } from "./incarnations.ts";
 import type { Link, Network } from "../network.ts";
@@ -32,7 +32,8 @@ export class FaultInjector {
   readonly #options: FaultInjectorOptions;
   readonly #networkFaults: NetworkFaults;
   readonly #slowDisks: SlowDisks;
-  readonly #delays: Delays;
+  /** The step until which each link is stalled, by the numbers of its two nodes. */
+  readonly #stalledUntil = new Map<string, number>();
   /** The instance and handler that sent a message in the previous step. */
   #lastSender: { readonly instance: DeployedInstance; readonly handler: string } | undefined;
   readonly #counts = { ...NO_FAULTS };
@@ -41,7 +42,7 @@ export class FaultInjector {
     this.#options = options;
     const { deployment, faults, network, cluster } = options;
     this.#networkFaults = new NetworkFaults(deployment, faults, network);
-    this.#delays = new Delays(faults, network);
+    network.delayBy((link, now) => this.#endOfStall(link, now));
     const storages = deployment.instances.map((instance) => cluster.storageOf(instance));
     this.#slowDisks = new SlowDisks(faults, storages);
   }
@@ -118,6 +119,14 @@ export class FaultInjector {
     while (this.heal(now));
   }
 
+  /** A long delay loses no message, but exposes a protocol that depends on timing. */
+  #endOfStall({ origin, destination }: Link, now: number): number {
+    const { faults } = this.#options;
+    if (!faults.isActive) return 0;
+    const link = `${String(origin.node.number)} ${String(destination.node.number)}`;
+    return entry(this.#stalledUntil, link, () => now + faults.linkStall());
+  }
+
   #victims(crashable: readonly DeployedNode[]): readonly DeployedInstance[] {
     const { faults } = this.#options;
     const scope = faults.crashScope();
@@ -154,13 +163,15 @@ export class FaultInjector {
   }
 
   #crash(instance: DeployedInstance, now: number): void {
-    const { cluster, incarnations, ledger, interceptor } = this.#options;
+    const { cluster, incarnations, ledger, interceptor, faults, network } = this.#options;
     const storage = cluster.storageOf(instance);
     interceptor.crash({ instance, storage }, () => this.#tear(storage));
     const undoesLostWork = incarnations.restartsAlone(instance) || incarnations.isFullyLogged(instance);
     ledger.close(instance, storage.length, now, undoesLostWork);
     incarnations.markDown(instance);
-    this.#delays.noteCrash(instance, now);
+    // Packets that arrive long after the crash expose a protocol that forgets what it has sent.
+    const steps = faults.delayAfterCrash();
+    if (steps > 0) network.delayFrom(instance, now + steps);
     this.#counts.crashes++;
   }
 

@@ -17,13 +17,11 @@ const VOLATILE_STATE = { field: "(volatile state)", keys: [] };
 
 /** Returns the plain parts without an observer. */
 export function observedParts(observer: StateObserver | undefined): Parts {
-  return observer === undefined ? ALL_PARTS : partsFor(observer);
-}
-
-function partsFor(observer: StateObserver): Parts {
+  if (observer === undefined) return ALL_PARTS;
+  const listener = listenToOrigins(observer);
   class ObservedScheduler extends ALL_PARTS.async.Scheduler {
     constructor(options: SchedulerOptions) {
-      super({ ...options, listener: listenToOrigins(observer) });
+      super({ ...options, listener });
     }
   }
   const createMembrane = (instance: object, options: MembraneOptions): StateMembrane =>

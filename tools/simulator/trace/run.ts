@@ -232,7 +232,6 @@ export const NO_COORDINATION = {
   merged: 0,
 };
 
-/** The result of `simulate`: everything that happened in the run, and its final state. */
 /** Work that a package has scheduled, and that the simulator does not run. */
 export interface DeferredCall {
   readonly role: string;
@@ -243,6 +242,7 @@ export interface DeferredCall {
   readonly fields: readonly string[] | undefined;
 }
 
+/** The result of `simulate`: everything that happened in the run, and its final state. */
 export interface SimulatedRun {
   readonly deployment: Deployment;
   /** True if no event is enabled. Otherwise the run was truncated, and the absence of an event proves nothing. */

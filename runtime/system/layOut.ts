@@ -292,17 +292,9 @@ function deployInstances(
   components: readonly DeployedComponent[],
   numbering: Numbering,
 ): readonly (readonly DeployedInstance[])[] {
-  return components.map(({ name, partitions, coordinator, coordinates }) =>
+  return components.map(({ name: component, partitions }) =>
     Array.from({ length: partitions }, (_, partition) =>
-      register(numbering.instances, (number) => ({
-        role: node.role,
-        id: node.id,
-        component: name,
-        partition,
-        number,
-        node,
-        ...((coordinator ?? coordinates) !== undefined && { isFenced: true }),
-      })),
+      register(numbering.instances, (number) => ({ role: node.role, id: node.id, component, partition, number, node })),
     ),
   );
 }

@@ -28,8 +28,6 @@ export interface DeployedNode extends LogicalAddress {
 export interface DeployedInstance extends InstanceAddress {
   readonly number: number;
   readonly node: DeployedNode;
-  /** True for a coordinator and its partitions, which receive the messages of a sender in one order. */
-  readonly isFenced?: boolean | undefined;
 }
 
 /** The number of a node of an open role that the deployment does not list, and of that node's only instance. */

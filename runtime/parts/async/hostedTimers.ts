@@ -5,11 +5,9 @@ import { timerHandler } from "../../wire/reservedHandlers.ts";
 import { capturesOf } from "./captures.ts";
 import { running, type Alarm, type Continuations } from "./continuations.ts";
 import { HostedPromise, type AsyncCall } from "./hostedPromise.ts";
+import { LONGEST_TIMEOUT } from "../../system/lifetime.ts";
 
 type Callback = (...args: unknown[]) => unknown;
-
-/** Node replaces a longer delay, like one that is not positive, with 1 ms. */
-const LONGEST_DELAY = 2 ** 31 - 1;
 
 /** The handle of a timer, an interval or an immediate. */
 class Timeout {
@@ -25,7 +23,8 @@ class Timeout {
     const host = this.#host;
     const { origin } = host;
     origin.timers++;
-    const milliseconds = Number(delay) >= 1 && Number(delay) <= LONGEST_DELAY ? Math.trunc(Number(delay)) : 1;
+    // Node replaces a longer delay, like one that is not positive, with 1 ms.
+    const milliseconds = Number(delay) >= 1 && Number(delay) <= LONGEST_TIMEOUT ? Math.trunc(Number(delay)) : 1;
     const ring = (): void => {
       if (repeats) host.arm(this.#alarm);
       callback.call(this, ...args);

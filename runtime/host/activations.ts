@@ -14,7 +14,7 @@
  */
 import type { ContinuationScheduler, Thenable, TimerChange, TimerClock } from "./interfaces/asyncPart.ts";
 import { NATIVE_PROMISE, printableError, isStackOverflow } from "./thrownErrors.ts";
-import type { ActivationLog, LogWrite } from "./interfaces/durablePart.ts";
+import type { ActivationLog } from "./interfaces/durablePart.ts";
 import type { EntryPoint, StepOutcome } from "./interfaces/step.ts";
 import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { Failure, Problems } from "./problems.ts";
@@ -103,7 +103,6 @@ export class Activations {
     scope.enter(entry, event.cause);
     for (;;) {
       let result: unknown;
-      let write: LogWrite | undefined;
       let hasEnded = false;
       try {
         entry.loan?.prepare();
@@ -111,7 +110,7 @@ export class Activations {
         if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
         hasEnded = true;
         if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
-        write = this.#prepareCommit(entry);
+        this.#prepareCommit(entry);
       } catch (fault) {
         scope.leave();
         if (this.#isAbandoned(entry)) return this.#abandon();
@@ -121,9 +120,9 @@ export class Activations {
       const needsAttention = result !== undefined || continuations?.isUsed === true || this.#hasProblems();
       if (source === undefined || needsAttention) {
         scope.leave();
-        return this.#conclude(entry, result, write);
+        return this.#conclude(entry, result);
       }
-      this.#commit(write);
+      this.#commit();
       if (!source.advance(event)) break;
       this.#begin(event);
       scope.repeat();
@@ -190,7 +189,7 @@ export class Activations {
    *
    * @throws the fault that prevents the commit.
    */
-  #prepareCommit({ loan }: EntryPoint): LogWrite | undefined {
+  #prepareCommit({ loan }: EntryPoint): void {
     const { membrane, outbox, continuations, ownership, durability } = this.#parts;
     membrane.conclude();
     // The handler may have caught these two.
@@ -199,11 +198,11 @@ export class Activations {
     if (loan?.isAbandoned() === true) throw ABANDONED;
     loan?.conclude(continuations?.isSuspended === true);
     outbox.close();
-    return durability?.prepare();
+    durability?.prepare();
   }
 
   /** Commits an activation, and reports its result and its problems. */
-  #conclude({ name }: EntryPoint, returned: unknown, write: LogWrite | undefined): StepOutcome {
+  #conclude({ name }: EntryPoint, returned: unknown): StepOutcome {
     const { continuations } = this.#parts;
     let result = returned;
     let unhandled: readonly unknown[] = NONE;
@@ -212,17 +211,17 @@ export class Activations {
       unhandled = continuations.commit();
       result ??= this.#completed.shift();
     }
-    this.#commit(write);
+    this.#commit();
     this.result = result;
     return this.#hasProblems() || unhandled.length > 0 ? this.#reportProblems(name, unhandled) : "committed";
   }
 
-  #commit(write: LogWrite | undefined): void {
+  #commit(): void {
     const { counters, membrane, outbox, oneShots, durability } = this.#parts;
     const timers = oneShots?.takeChanges();
     if (timers !== undefined) this.setTimers(timers);
     membrane.commit();
-    if (write !== undefined) durability?.store(write);
+    durability?.commit();
     counters.sent += outbox.sent;
   }
 
@@ -392,7 +391,7 @@ export class Activations {
     continuations?.rollback();
     membrane.rollback();
     oneShots?.rollback();
-    if (logs) durability?.store(durability.rollback());
+    if (logs) durability?.rollback();
     // These may explain why the activation is undone.
     for (const rejection of outbox.unsent.take()?.rejections ?? []) problems.reportRejection(rejection);
   }

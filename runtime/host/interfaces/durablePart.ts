@@ -64,11 +64,11 @@ export interface ActivationLog {
    *
    * @throws TypeError when a value cannot be stored. The caller must then roll the activation back.
    */
-  prepare(): LogWrite;
+  prepare(): void;
   /** Discards the changes of a failed activation, and encodes those of the runtime's own entries, which stand. */
-  rollback(): LogWrite;
-  /** Ends the latest activation, once its state has been committed or rolled back. A long turn may end a record here. */
-  store(write: LogWrite): void;
+  rollback(): void;
+  /** Ends the latest activation, once its state has been committed. A long turn may end a record here. */
+  commit(): void;
   /**
    * Appends the record of a turn, and calls `release` once all records so far are stable, which may be at once. The calls
    * keep their order.
@@ -78,12 +78,6 @@ export interface ActivationLog {
   peekRecord(): Uint8Array | undefined;
   /** Raises the limit on the record of the running activation. See `SizeLimits`. */
   logsLoan(): void;
-}
-
-/** Shows that an activation has added its changes to the record of the turn. */
-export interface LogWrite {
-  /** False if the activation was undone. */
-  readonly isCommitted: boolean;
 }
 
 /** The durable fields of an instance, as its membrane sees them. */

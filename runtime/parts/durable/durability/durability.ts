@@ -3,7 +3,7 @@
  * one record of the write-ahead log, and their messages wait until all records so far are stable. Turns continue during
  * a sync, and their records share the next one (group commit).
  */
-import type { Storage, ActivationLog, LogWrite } from "../../../host/interfaces/durablePart.ts";
+import type { Storage, ActivationLog } from "../../../host/interfaces/durablePart.ts";
 import { CHANGES, journalEntriesOf, PIECE, takeRecord } from "./durableRecord.ts";
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
 import type { Journals } from "../../../state/journals.ts";
@@ -18,9 +18,6 @@ const HELD_BYTES = 2048;
  * text that the partitions cannot decode, so only the 2 GiB that Node reads from one file limit it.
  */
 const LOAN_RECORD_BYTES = 2 ** 31 - 2 ** 26;
-
-const COMMITTED: LogWrite = { isCommitted: true };
-const UNDONE: LogWrite = { isCommitted: false };
 
 export class Durability implements ActivationLog {
   readonly state: DurableState;
@@ -78,20 +75,17 @@ export class Durability implements ActivationLog {
     this.#logsLoan = true;
   }
 
-  rollback(): LogWrite {
+  rollback(): void {
     this.#journals.rollback();
     this.state.addOwnChanges();
-    return UNDONE;
   }
 
-  prepare(): LogWrite {
+  prepare(): void {
     this.state.addChanges(this.#journals.addedBytes, this.#logsLoan ? LOAN_RECORD_BYTES : this.#limits.recordBytes);
     this.#journals.commit();
-    return COMMITTED;
   }
 
-  store({ isCommitted }: LogWrite): void {
-    if (!isCommitted) return;
+  commit(): void {
     this.state.freezeStored();
     this.#hasCommitted = true;
     const unwritten = this.#unwrittenBytes();

@@ -29,12 +29,12 @@ function open<T extends object>(
     handler(object);
     if (fails) {
       membrane.rollback();
-      return durable.store(durable.rollback());
+      return durable.rollback();
     }
     membrane.conclude();
-    const write = durable.prepare();
+    durable.prepare();
     membrane.commit();
-    durable.store(write);
+    durable.commit();
   };
   const endTurn = (): void => durable.endTurn(() => undefined);
   const run: typeof activate = (handler, fails) => {
@@ -211,7 +211,8 @@ it("omits the journal entries of an activation that has neither committed nor be
   durable.recover();
   durable.begin();
   holder.events.append("committed");
-  durable.store(durable.prepare());
+  durable.prepare();
+  durable.commit();
   durable.begin();
   holder.events.append("violating");
   for (const _ of range(2)) durable.endTurn(() => undefined);

@@ -18,10 +18,9 @@ import { childrenOf } from "../state/walkReferences.ts";
 import { printKey } from "./ownershipError.ts";
 
 /** @throws Error when one of the fields, which every partition iterates, has an initial entry. */
-export function checkEmpty(instance: DeployedInstance, slots: Iterable<FieldSlot>, fields: readonly string[]): void {
-  const all = [...slots];
+export function checkEmpty(instance: DeployedInstance, slots: readonly FieldSlot[], fields: readonly string[]): void {
   const filled = fields.find((field) => {
-    const value = valueOf(all, field);
+    const value = valueOf(slots, field);
     return typeof value === "object" && value !== null && [...childrenOf(value)].length > 0;
   });
   if (filled === undefined) return;
@@ -34,12 +33,11 @@ export function checkEmpty(instance: DeployedInstance, slots: Iterable<FieldSlot
 /** @throws Error when an entry of a map does not hold its key in one of the given properties. */
 export function checkKeyProperties(
   instance: DeployedInstance,
-  slots: Iterable<FieldSlot>,
+  slots: readonly FieldSlot[],
   properties: { readonly [field: string]: readonly string[] },
 ): void {
-  const all = [...slots];
   for (const [field, names] of Object.entries(properties)) {
-    const map = valueOf(all, field);
+    const map = valueOf(slots, field);
     for (const [key, entry] of map instanceof Map ? (map as Map<unknown, unknown>) : []) {
       const wrong = names.find((name) => ![key].includes(ownValue(entry, name)));
       if (wrong === undefined) continue;
@@ -55,10 +53,10 @@ export function checkKeyProperties(
 /** @throws Error when a restored value that a proof compares is NaN, as a version without the plan may have stored it. */
 export function checkComparable(
   instance: DeployedInstance,
-  slots: Iterable<FieldSlot>,
+  slots: readonly FieldSlot[],
   compared: readonly ValuePath[],
 ): void {
-  const state = Object.fromEntries([...slots].map(({ name, value }) => [name, raw(value)]));
+  const state = Object.fromEntries(slots.map(({ name, value }) => [name, raw(value)]));
   for (const path of compared) {
     const found = findNaN(state, path);
     if (found === undefined) continue;

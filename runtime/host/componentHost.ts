@@ -6,69 +6,34 @@
  * acceptor is run at once. At a partition of that acceptor, it is also shown to the rounds, which replicate
  * `p1a`, and to the channels, which acknowledge forwards.
  *
- * A driver may group activations with {@link ComponentHost.turns}. Any other call is a turn of its own.
+ * A driver may group activations with `turns`. Any other call is a turn of its own.
  */
 import type { AwaitedEvent } from "./interfaces/asyncPart.ts";
-import type { Channels, Front, Precomputed } from "./interfaces/coordinationPart.ts";
+import type { Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { EntryPoint } from "./interfaces/step.ts";
 import { InstanceEvent } from "./interfaces/instanceEvent.ts";
-import type { Participant } from "./interfaces/participant.ts";
 import { resumptionOf, WATERMARK_PASSED } from "../wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
-import { printInstance, printLogical, type DeployedInstance } from "../wire/address.ts";
+import { printInstance, printLogical } from "../wire/address.ts";
 import { requestMethodOf } from "../wire/routing/roleHandlers.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import { takingPayload, type Method } from "../system/componentObject.ts";
-import type { ComponentHostOptions, HostTimer } from "./hostOptions.ts";
-import type { HostCounters } from "./counters.ts";
-import type { FieldSlot } from "../state/changes.ts";
+import type { ComponentHostOptions } from "./hostOptions.ts";
 import type { Message } from "../wire/message.ts";
 import { handlersFor } from "./instanceRoutes.ts";
-import type { OwnershipError } from "./ownershipError.ts";
 import { NodeReference } from "../system/references.ts";
 import { requestIn } from "../system/replies.ts";
 import { HostAssembly, type HostedHandler, entryNamed } from "./hostAssembly.ts";
 import type { Arrival } from "../wire/arrival.ts";
 import { Burst } from "./burst.ts";
-import type { Turns } from "./turns.ts";
 import { ClientInput } from "./clientInput.ts";
 
-export class ComponentHost {
-  readonly instance: DeployedInstance;
-  /** True for a driver that supports {@link request}. */
-  readonly issuesOperations: boolean;
-  /** The periodic timers for which the caller must call {@link fire}. */
-  readonly timers: readonly HostTimer[];
-  readonly counters: HostCounters;
-  /**
-   * Present if the instance uses stateful channels, parks messages or merges fragments. The caller must then pass each
-   * arrival to `accept` within a turn, {@link deliver} the result, and after each delivery also deliver the results of `takeWoken`.
-   */
-  readonly channels: Channels | undefined;
-  /** Present on a coordinator and on the partitions that it coordinates. */
-  readonly coordination: Participant | undefined;
-  /** True if the host restored durable state. */
-  readonly recovered: boolean;
-  /**
-   * True if a crash loses state, so that the whole node must restart. Constants, functions in fields and one-shot
-   * timers count as volatile state, and so do continuations, and forwards in flight, at both ends of their channel.
-   * Start and recovery handlers count too, because they run only when the node starts, and so do identities that the
-   * log does not restore.
-   */
-  readonly hasVolatileState: boolean;
-
-  readonly turns: Turns;
-  readonly #assembly: HostAssembly;
+export class ComponentHost extends HostAssembly {
   readonly #clientInput: ClientInput;
   /** The handler of the latest message, which most messages repeat. */
   #latest: HostedHandler | undefined;
   /** Describes the events that resume continuations, by name. */
   readonly #resumptions = new Map<string, EntryPoint>();
-  /**
-   * Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do
-   * so.
-   */
-  readonly startTimers: () => void;
 
   /**
    * Constructs the component's object, bound to its node, and restores its durable state.
@@ -77,24 +42,8 @@ export class ComponentHost {
    *   incompatible. Errors from the component's constructor propagate.
    */
   constructor(options: ComponentHostOptions) {
-    const assembly = new HostAssembly(options);
-    this.#assembly = assembly;
-    this.instance = options.instance;
-    this.issuesOperations = assembly.routes.role.issuesOperations;
-    this.timers = assembly.timers;
-    this.counters = assembly.counters;
-    this.channels = assembly.channels;
-    this.coordination = assembly.coordination;
-    this.recovered = assembly.recovered;
-    this.hasVolatileState = assembly.hasVolatileState;
-    this.startTimers = assembly.startTimers;
-    this.turns = assembly.turns;
-    this.#clientInput = new ClientInput(
-      options.deployment,
-      assembly.routes.role,
-      options.instance,
-      assembly.freezesPayloads,
-    );
+    super(options);
+    this.#clientInput = new ClientInput(options.deployment, this.routes.role, this.instance, this.freezesPayloads);
   }
 
   /**
@@ -105,7 +54,7 @@ export class ComponentHost {
    */
   deliver(message: Message, burst?: Burst): unknown {
     if (!this.turns.isOpen) return this.#deliverAsTurn(message);
-    const { precomputed } = this.#assembly;
+    const { precomputed } = this;
     if (precomputed !== undefined) return this.#deliverBehindFront(message, precomputed);
     return this.#deliver(message, burst);
   }
@@ -115,7 +64,7 @@ export class ComponentHost {
   }
 
   #deliverBehindFront(message: Message, precomputed: Precomputed): unknown {
-    const { routes, scope } = this.#assembly;
+    const { routes, scope } = this;
     const handler = routes.role.handlers.get(message.handler)?.carries;
     if (handler === undefined) return this.#deliver(message);
     // A front has forwarded the message with its results.
@@ -129,9 +78,8 @@ export class ComponentHost {
   }
 
   #deliver(message: Message, burst?: Burst): unknown {
-    const assembly = this.#assembly;
     const { coordination } = this;
-    const from = assembly.references.find(message.from);
+    const from = this.references.find(message.from);
     const handler = this.#handlerNamed(message.handler);
     const refusal = coordination?.refusalOf?.(message);
     if (from === undefined || handler === undefined || refusal !== undefined)
@@ -139,8 +87,8 @@ export class ComponentHost {
 
     const event = this.#eventOf(message, handler, from);
     coordination?.begin(message, event);
-    const outcome = assembly.run(event, burst);
-    const { result } = assembly.activations;
+    const outcome = this.run(event, burst);
+    const { result } = this.activations;
     if (outcome === "stopped") return undefined; // The sender must not learn that its forward was applied.
     coordination?.end?.(message, outcome);
     this.channels?.noteHandled(message);
@@ -151,18 +99,17 @@ export class ComponentHost {
   /** Returns undefined if the message's handler needs a stage that a burst would skip. See {@link Burst}. */
   openBurst(first: Message, arrival: Arrival, limit: number, isUntrusted: boolean): Burst | undefined {
     if (limit === 0 || arrival.size === 0 || this.#handlerNamed(first.handler)?.isDirect !== true) return undefined;
-    return new Burst(this.#assembly, first, arrival, limit, isUntrusted ? this.#clientInput : undefined);
+    return new Burst(this, first, arrival, limit, isUntrusted ? this.#clientInput : undefined);
   }
 
   #handlerNamed(name: string): HostedHandler | undefined {
-    if (this.#latest?.name !== name) this.#latest = this.#assembly.handlers.get(name);
+    if (this.#latest?.name !== name) this.#latest = this.handlers.get(name);
     return this.#latest;
   }
 
   /** Takes the messages of a front, replies, watermarks, and what cannot be delivered. */
   #deliverWithoutHandler(message: Message, from: NodeReference | undefined, refusal: string | undefined): unknown {
-    const { front, routes, continuations, problems } = this.#assembly;
-    const { instance } = this;
+    const { instance, front, routes, continuations, problems } = this;
     const onward = front && routes.role.handlers.get(message.handler)?.onward;
     if (front && onward && from) return this.#computeAhead(front, onward, message, from);
     const resumption = message.ask === undefined ? undefined : resumptionOf(message.handler);
@@ -172,20 +119,14 @@ export class ComponentHost {
     const reason = from === undefined ? stranger : (refusal ?? `${printInstance(instance)} does not handle it`);
     if (message.handler !== WATERMARK_PASSED)
       problems.reportDeadLetter({ instance, to: instance.node, handler: message.handler, reason });
-    this.#noteSkipped(message);
+    // Without this count, every later acknowledgement would be one too low. After a stop, the message would be taken for
+    // the forward that has caused that.
+    if (!this.activations.hasStopped) this.channels?.noteHandled(message);
     return undefined;
   }
 
-  /**
-   * Counts a message of a stream that runs no handler, or every later acknowledgement would be one too low. After a stop,
-   * it would be taken for the forward that has caused that.
-   */
-  #noteSkipped(message: Message): void {
-    if (!this.#assembly.activations.hasStopped) this.channels?.noteHandled(message);
-  }
-
   #eventOf(message: Message, handler: HostedHandler, from: NodeReference): InstanceEvent {
-    const { options, routes } = this.#assembly;
+    const { options, routes } = this;
     const event = new InstanceEvent(handler, handler.method);
     event.from = from;
     event.cause = message.cause;
@@ -203,19 +144,14 @@ export class ComponentHost {
     return this.#clientInput.findProblem(message);
   }
 
-  /** Gives the messages of the next activations the context of a span, until it is called with undefined. */
-  traceAs(context: string | undefined): void {
-    this.#assembly.outbox.trace = context;
-  }
-
   #advanceRounds(): void {
     const { coordination } = this;
-    while (coordination?.due !== undefined && this.#assembly.options.callerAdvances !== true) coordination.advance?.();
+    while (coordination?.due !== undefined && this.options.callerAdvances !== true) coordination.advance?.();
   }
 
   /** A message that only passes through the front, to stay in order, has no method there. */
   #computeAhead(front: Front, onward: DeployedHandler, incoming: Message, from: NodeReference): unknown {
-    const { membrane, outbox } = this.#assembly;
+    const { membrane, outbox } = this;
     const { view } = membrane;
     const { message, parameters } = onward;
     const method = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(view) as object, message)?.value as
@@ -226,46 +162,26 @@ export class ComponentHost {
     return this.#resume(message, passOn, from);
   }
 
-  /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
-  get violation(): OwnershipError | undefined {
-    return this.#assembly.ownership?.violation;
-  }
-
-  /** False if handlers use the volatile state directly, without the membrane's views. */
-  get isTracked(): boolean {
-    return this.#assembly.membrane.canUndo;
-  }
-
   /** The `this` of the handlers. Between activations, callers must only read it. */
   get view(): object {
-    return this.#assembly.membrane.view;
+    return this.membrane.view;
   }
 
   /** Decodes the arguments that the method of a valid message will get. */
   argumentsOf(message: Message): readonly unknown[] {
     const { handler, from } = message;
-    const { routes, references } = this.#assembly;
-    const list = takingPayload((...values) => values, routes.role.handlers.get(handler)?.parameters);
-    return list.call(
-      this.view,
-      this.#assembly.decoderOf(handler)(message),
-      references.find(from),
-    ) as readonly unknown[];
-  }
-
-  /** The live state fields of the object. Callers must not modify them. */
-  get fields(): readonly FieldSlot[] {
-    return [...this.#assembly.membrane.fields()];
+    const list = takingPayload((...values) => values, this.routes.role.handlers.get(handler)?.parameters);
+    return list.call(this.view, this.decoderOf(handler)(message), this.references.find(from)) as readonly unknown[];
   }
 
   /** See {@link Scheduler.awaited}. */
   get awaited(): Iterable<AwaitedEvent> {
-    return this.#assembly.continuations?.awaited() ?? [];
+    return this.continuations?.awaited() ?? [];
   }
 
   /** See {@link Scheduler.hasUnfinishedWork}. */
   get hasUnfinishedWork(): boolean {
-    return this.#assembly.continuations?.hasUnfinishedWork() === true;
+    return this.continuations?.hasUnfinishedWork() === true;
   }
 
   /** The start or recovery handlers, which must be fired in this order before any other activation. */
@@ -279,7 +195,7 @@ export class ComponentHost {
    * @param recovers True if the node has run before, which the log of one instance may not show.
    */
   start(recovers = this.recovered): void {
-    this.#assembly.hasNodeRunBefore = recovers;
+    this.hasNodeRunBefore = recovers;
     this.startTimers();
     for (const handler of this.#startHandlers(recovers)) this.fire(handler);
   }
@@ -296,14 +212,14 @@ export class ComponentHost {
    * @returns for a driver, the id of a completed operation.
    */
   expire(handler: string, key: string | undefined): unknown {
-    const { continuations } = this.#assembly;
+    const { continuations } = this;
     if (key === undefined || resumptionOf(handler) === undefined) return this.#run(handler, key);
     return this.#resume(handler, () => continuations?.ring(key));
   }
 
   /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
   request(n: number, choose?: Choose): string | undefined {
-    const { routes, activations, membrane, continuations } = this.#assembly;
+    const { routes, activations, membrane, continuations } = this;
     const entry = this.#require(requestMethodOf(routes.role.roleClass));
     let promised: string | undefined;
     const method: Method = () => {
@@ -320,31 +236,26 @@ export class ComponentHost {
 
   /** Reports durable writes since the last activation, which no log has. Call it before the instance ends. */
   undoStrayWrites(): void {
-    this.#assembly.activations.undoStrayWrites();
-  }
-
-  /** Counts and reports a message that its handler does not accept. */
-  reportRejection(rejection: string): void {
-    this.#assembly.problems.reportRejection(rejection);
+    this.activations.undoStrayWrites();
   }
 
   #run(name: string, argument?: string): unknown {
     const handler = this.#require(name);
     const event = new InstanceEvent(handler, handler.method);
     event.argument = argument;
-    event.cause = this.#assembly.takeCauseOfTimer(name, argument);
+    event.cause = this.oneShots?.takeCause(name, argument);
     const result = this.#resultOf(event);
     event.cause?.release();
     return result;
   }
 
   #resultOf(event: InstanceEvent): unknown {
-    this.#assembly.run(event);
-    return this.#assembly.activations.result;
+    this.run(event);
+    return this.activations.result;
   }
 
   #require(name: string): HostedHandler {
-    const handler = this.#assembly.handlers.get(name);
+    const handler = this.handlers.get(name);
     if (handler === undefined) throw new Error(`${printInstance(this.instance)} has no handler ${name}.`);
     return handler;
   }
@@ -352,15 +263,14 @@ export class ComponentHost {
   /** Runs an event that resumes a continuation. Its origin supplies the scope. */
   #resume(name: string, method: Method, from?: NodeReference): unknown {
     let entry = this.#resumptions.get(name);
-    if (entry === undefined)
-      this.#resumptions.set(name, (entry = entryNamed(name, this.#assembly.ownership?.scopeOf(name))));
+    if (entry === undefined) this.#resumptions.set(name, (entry = entryNamed(name, this.ownership?.scopeOf(name))));
     const event = new InstanceEvent(entry, method);
     event.from = from;
     return this.#resultOf(event);
   }
 
   #startHandlers(recovers: boolean): readonly string[] {
-    const { routes } = this.#assembly;
+    const { routes } = this;
     const starting = this.instance.partition === 0 ? handlersFor(routes, "start") : [];
     const handlers = recovers ? handlersFor(routes, "recover") : starting;
     return [...(this.coordination?.startHandlers ?? []), ...handlers];

@@ -12,9 +12,9 @@ import type { ComponentHost } from "./componentHost.ts";
 export function deliverInSpan(host: ComponentHost, message: Message, parent: string): unknown {
   const span = startHandling(host.instance, message, parent);
   const { failures } = host.counters;
-  host.traceAs(traceOf(span) ?? parent);
+  host.outbox.trace = traceOf(span) ?? parent;
   const result = host.deliver(message);
-  host.traceAs(undefined);
+  host.outbox.trace = undefined;
   if (host.counters.failures > failures) markFailed(span);
   span.end();
   return result;

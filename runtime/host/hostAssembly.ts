@@ -44,12 +44,13 @@ import {
 } from "../system/componentObject.ts";
 import type { ComponentHostOptions, HostTimer } from "./hostOptions.ts";
 import { createCounters } from "./counters.ts";
+import type { RoleSchema } from "../../decorators/schema.ts";
 import { roleSchemaOf } from "../schema/roleSchema.ts";
 import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
+import type { FieldSlot } from "../state/changes.ts";
 import type { Journals } from "../state/journals.ts";
 import { plainState, stateOf } from "./plainState.ts";
 import type { StateMembrane } from "../state/membrane.ts";
-import type { Cause } from "../wire/cause.ts";
 import {
   handlersFor,
   hasOrderedFront,
@@ -112,51 +113,66 @@ export interface HostedHandler extends EntryPoint {
   readonly method: Method;
 }
 
-export class HostAssembly {
+export abstract class HostAssembly {
   readonly instance: DeployedInstance;
+  /** True for a driver that supports `request`. */
+  readonly issuesOperations: boolean;
+  /** The periodic timers for which the caller must call `fire`. */
   readonly timers: readonly HostTimer[];
   readonly counters = createCounters();
+  /**
+   * Present if the instance uses stateful channels, parks messages or merges fragments. The caller must then pass each
+   * arrival to `accept` within a turn, deliver the result, and after each delivery also deliver the results of `takeWoken`.
+   */
   readonly channels: Channels | undefined;
+  /** Present on a coordinator and on the partitions that it coordinates. */
   readonly coordination: Participant | undefined;
   /** True if the log of this instance had records. */
   readonly recovered: boolean;
-  /** True if a crash loses state, so that the whole node must restart. */
+  /**
+   * True if a crash loses state, so that the whole node must restart. Constants, functions in fields and one-shot
+   * timers count as volatile state, and so do continuations, and forwards in flight, at both ends of their channel.
+   * Start and recovery handlers count too, because they run only when the node starts, and so do identities that the
+   * log does not restore.
+   */
   readonly hasVolatileState: boolean;
-  /** Starts the timers that the constructor has set. */
+  /** Starts the timers of the constructor. `start` calls it; a caller that fires the start handlers itself must do so. */
   readonly startTimers: () => void;
-  readonly options: ComponentHostOptions;
+  protected readonly options: ComponentHostOptions;
   readonly references: References;
   readonly membrane: StateMembrane;
   /** True if payloads that no code changes are decoded frozen. */
-  readonly freezesPayloads: boolean;
-  readonly handlers: ReadonlyMap<string, HostedHandler>;
-  readonly routes: InstanceRoutes;
+  protected readonly freezesPayloads: boolean;
+  protected readonly handlers: ReadonlyMap<string, HostedHandler>;
+  protected readonly routes: InstanceRoutes;
   readonly outbox: Outbox;
-  readonly activations: Activations;
+  protected readonly activations: Activations;
   readonly problems: Problems;
   readonly turns: Turns;
-  readonly durability: ActivationLog | undefined;
-  readonly ownership: OwnershipCheck | undefined;
-  readonly front: Front | undefined;
-  readonly precomputed: Precomputed | undefined;
-  readonly continuations: ContinuationScheduler | undefined;
+  protected readonly durability: ActivationLog | undefined;
+  protected readonly ownership: OwnershipCheck | undefined;
+  protected readonly front: Front | undefined;
+  protected readonly precomputed: Precomputed | undefined;
+  protected readonly continuations: ContinuationScheduler | undefined;
   /** Set at the start. A sibling's log may show this although the instance's own is empty. */
-  hasNodeRunBefore: boolean | undefined;
+  protected hasNodeRunBefore: boolean | undefined;
+  readonly #schema: RoleSchema | undefined;
   #journals: Journals | undefined;
-  #oneShots: NamedTimers | undefined;
-  readonly scope: HostScope;
+  protected oneShots: NamedTimers | undefined;
+  protected readonly scope: HostScope;
 
   constructor(options: ComponentHostOptions) {
-    const { deployment, instance } = options;
+    const { deployment, instance, parts, clock, emit, inputs = machineInputs() } = options;
     const routes = routesOf(deployment, instance);
     const { role } = routes;
     this.options = options;
     this.routes = routes;
+    this.#schema = roleSchemaOf(deployment.schema, role.name);
     this.instance = instance;
+    this.issuesOperations = role.issuesOperations;
     this.problems = new Problems(options, this.counters);
 
     // The component's constructor uses these.
-    const { inputs = machineInputs(), parts } = options;
     const scope = new HostScope(inputs, parts.async?.globals ?? KERNEL_GLOBALS, () => this.#refuseScheduling());
     this.scope = scope;
     const { isFront } = routes.deployed;
@@ -197,7 +213,7 @@ export class HostAssembly {
       instance,
       guard: options.guard,
       watch,
-      clock: options.clock,
+      clock,
       isServer: !role.external,
       counters: this.counters,
       problems: this.problems,
@@ -206,24 +222,22 @@ export class HostAssembly {
       scope,
       continuations,
       ownership: this.ownership,
-      oneShots: this.#oneShots,
+      oneShots: this.oneShots,
       durability: this.durability,
     });
-    const { activations, outbox, channels, durability } = this;
-    this.turns = new Turns({
-      activations,
-      outbox,
-      channels,
-      log: durability,
-      clock: options.clock,
-      emit: options.emit,
-    });
+    const { activations, outbox, channels, durability: log } = this;
+    this.turns = new Turns({ activations, outbox, channels, log, clock, emit });
     this.recovered = this.#recover();
     this.handlers = this.#findHandlers(object, initial);
   }
 
+  /** The live state fields of the object. Callers must not modify them. */
+  get fields(): readonly FieldSlot[] {
+    return [...this.membrane.fields()];
+  }
+
   /** Runs an event. Every activation of the instance passes through here. */
-  run(event: InstanceEvent, source?: EventSource): StepOutcome {
+  protected run(event: InstanceEvent, source?: EventSource): StepOutcome {
     if (!this.turns.isOpen) return this.#runAsTurn(event);
     if (this.durability !== undefined && this.ownership?.violation === undefined) this.activations.undoStrayWrites();
     return this.activations.step(event, source);
@@ -237,17 +251,12 @@ export class HostAssembly {
    * Selects a decoder. Nothing is rejected at external roles, or in what the node has computed itself: forwards, and
    * the commits of loans, which carry any value that the state can hold.
    */
-  decoderOf(name: string): EntryPoint["decode"] {
+  protected decoderOf(name: string): EntryPoint["decode"] {
     const { external, handlers } = this.routes.role;
     const { codec = new MessageCodec(), internal = false } = handlers.get(name) ?? {};
     const freezes = this.freezesPayloads;
     if (external || internal) return (payload) => codec.read(payload, freezes);
     return (payload) => codec.readMessage(payload, freezes);
-  }
-
-  /** See {@link NamedTimers.takeCause}. */
-  takeCauseOfTimer(handler: string, key: string | undefined): Cause | undefined {
-    return this.#oneShots?.takeCause(handler, key);
   }
 
   /** Stops the process too, because a `catch` in the handler would hide the error. */
@@ -264,22 +273,21 @@ export class HostAssembly {
     // The check decides which messages escalate.
     const isNeeded = deployed.loans.size > 0;
     const isWanted = deployment.system.checkOwnership !== false || isNeeded;
-    const isChecked = route?.state !== undefined && isWanted;
+    const isChecked = route.state !== undefined && isWanted;
     return isChecked ? routes && new Ownership(routes, role, instance) : undefined;
   }
 
   /** Protects and checks the code of a server before any of it runs. Returns whether it may create continuations. */
   #prepareCode(): boolean {
-    const { deployment, parts } = this.options;
     const { role, deployed } = this.routes;
     protectBuiltIns();
     const hasCode = deployed.componentClass !== CoordinatorOfPartitions;
-    const schema = hasCode ? deployment.schema?.roles[role.name] : undefined;
+    const schema = hasCode ? this.#schema : undefined;
     requireLoader(role.name, deployed.componentClass, schema);
     // A role that runs as written has no route from the compiler.
     const schedules = deployed.componentClass === role.roleClass && schema?.boundDeclarations !== undefined;
     const continues = deployed.route.continues !== undefined || schedules;
-    if (continues) requirePart(parts, "async", this.instance);
+    if (continues) requirePart(this.options.parts, "async", this.instance);
     return continues;
   }
 
@@ -316,18 +324,17 @@ export class HostAssembly {
       journal: () => (this.#journals ??= this.#createJournals()).create(),
       timers: () => {
         const { NamedTimers: Timers } = requirePart(parts, "timers", this.instance);
-        this.#oneShots ??= new Timers(this.scope, (timer, key) => this.ownership?.timer(timer, key));
-        return this.#oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
+        this.oneShots ??= new Timers(this.scope, (timer, key) => this.ownership?.timer(timer, key));
+        return this.oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
       },
     });
     requirePrivateFields(
       object,
-      [...Object.keys(route?.state ?? {}), ...(route?.replicates ?? []), ...(route?.lent ?? [])].map(memberOf),
+      [...Object.keys(route.state ?? {}), ...(route.replicates ?? []), ...(route.lent ?? [])].map(memberOf),
     );
-    const isolated = roleSchemaOf(this.options.deployment.schema, role.name)?.isolated;
-    if (route?.state !== undefined)
-      requireSameInitialState(this.instance.node, object, route.mayDiffer ?? [], isolated);
-    for (const [field, merge] of Object.entries(route?.merges ?? {})) {
+    const isolated = this.#schema?.isolated;
+    if (route.state !== undefined) requireSameInitialState(this.instance.node, object, route.mayDiffer ?? [], isolated);
+    for (const [field, merge] of Object.entries(route.merges ?? {})) {
       const [holder, name] = locateField(object, field);
       Reflect.set(holder, name, shareOf(merge, Reflect.get(holder, name), this.instance.partition));
     }
@@ -395,13 +402,9 @@ export class HostAssembly {
     const { createStorageCheck } = requirePart(this.options.parts, "durable", this.instance);
     const initial = durable.map((field): unknown => Reflect.get(object, field));
     return {
-      primitives: this.#durablePrimitives(),
+      primitives: this.#schema?.durablePrimitives ?? [],
       requireStorable: createStorageCheck(describeDurableClasses(componentClass), initial),
     };
-  }
-
-  #durablePrimitives(): readonly string[] {
-    return roleSchemaOf(this.options.deployment.schema, this.routes.role.name)?.durablePrimitives ?? [];
   }
 
   #runLoan(input: LoanInput, loan: LoanSteps, method: Method): void {
@@ -435,7 +438,7 @@ export class HostAssembly {
    * also relies on it, because it may copy only a frozen object to two partitions.
    */
   #needsFrozenPayloads(): boolean {
-    const primitives = this.#durablePrimitives();
+    const primitives = this.#schema?.durablePrimitives ?? [];
     const logsObjects = this.durability?.state.names.some((name) => !primitives.includes(name)) === true;
     return this.membrane.canUndo || logsObjects || this.routes.role.components.some(({ loans }) => loans.size > 0);
   }
@@ -444,9 +447,8 @@ export class HostAssembly {
     const { parts } = this.options;
     const { role, deployed } = this.routes;
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
-    const schema = roleSchemaOf(this.options.deployment.schema, role.name);
-    const { durableFrozen: frozen, isolated, foreign } = schema ?? {};
-    if (schema?.durableAliases === true) this.durability?.state.keepAliases();
+    const { durableFrozen: frozen, durableAliases, isolated, foreign } = this.#schema ?? {};
+    if (durableAliases === true) this.durability?.state.keepAliases();
     const loansNeedViews = this.ownership?.needsViews(object) === true;
     if (parts.membrane === undefined && this.durability === undefined && !loansNeedViews)
       return plainState(object, this.ownership);
@@ -454,7 +456,7 @@ export class HostAssembly {
       guard: this.ownership,
       durable: this.durability,
       continuations: this.continuations,
-      primitives: this.#durablePrimitives(),
+      primitives: this.#schema?.durablePrimitives ?? [],
       frozen,
       isolated,
       foreign,
@@ -466,17 +468,19 @@ export class HostAssembly {
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */
   #recover(): boolean {
     const { deployment, instance } = this.options;
+    const { role, deployed, route } = this.routes;
     const { fields, canUndo } = this.membrane;
     if (canUndo) this.ownership?.protectShared(fields());
-    checkEmpty(instance, fields(), this.routes.route?.startsEmpty ?? []);
+    checkEmpty(instance, this.fields, route.startsEmpty ?? []);
     const trim = this.options.parts.membrane?.initialTrimmer(deployment.table, instance);
-    const recovered = this.durability?.recover(trim, thawsPayloads(this.routes.role)) ?? false;
-    const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
-    if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
-    if (recovered) checkComparable(instance, fields(), deployment.schema?.plan?.comparedState?.[instance.role] ?? []);
+    const recovered = this.durability?.recover(trim, thawsPayloads(role)) ?? false;
+    const keyProperties = this.#schema?.keyProperties;
+    if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, this.fields, keyProperties);
+    if (recovered)
+      checkComparable(instance, this.fields, deployment.schema?.plan?.comparedState?.[instance.role] ?? []);
     // Every partition has run the same initialiser, but must lend only its own entries.
-    if (this.routes.deployed.loans.size > 0)
-      for (const { name, value } of fields()) if (!this.routes.deployed.durable.includes(name)) trim?.(name, value);
+    if (deployed.loans.size > 0)
+      for (const { name, value } of fields()) if (!deployed.durable.includes(name)) trim?.(name, value);
     if (canUndo) this.ownership?.protect(fields());
     this.coordination?.recover?.();
     return recovered;
@@ -521,7 +525,7 @@ export class HostAssembly {
     const context: CoordinationContext = {
       instance,
       role,
-      shares: route?.state,
+      shares: route.state,
       peek: (field) => this.membrane.peek(field),
       incarnation: () => this.options.incarnation ?? 0,
       refer: (address) => this.references.find(address),
@@ -535,7 +539,7 @@ export class HostAssembly {
       recoveries: () => ((this.hasNodeRunBefore ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
       dropTimers: () => {
         this.continuations?.abandon();
-        this.#oneShots?.rollback();
+        this.oneShots?.rollback();
       },
       onDecided: () => this.counters.rounds++,
       crash: (error) => {

@@ -18,14 +18,14 @@ export interface InstanceRoutes {
   /** The index of `deployed` within the role. */
   readonly component: number;
   readonly deployed: DeployedComponent;
-  readonly route: ComponentRoute | undefined;
+  readonly route: ComponentRoute;
   /** The message handlers that the component's class implements. */
   readonly handlers: readonly DeployedHandler[];
   /** The timer, start and recovery handlers that fire at the component. */
   readonly triggers: readonly { readonly handler: string; readonly trigger: Trigger }[];
 }
 
-export function routesOf({ roles, table }: Deployment, instance: DeployedInstance): InstanceRoutes {
+export function routesOf({ roles }: Deployment, instance: DeployedInstance): InstanceRoutes {
   const role = roles.get(instance.role);
   if (role === undefined) throw new Error(`${printInstance(instance)}: the system has no role ${instance.role}.`);
   const component = role.components.findIndex(({ name }) => name === instance.component);
@@ -40,7 +40,7 @@ export function routesOf({ roles, table }: Deployment, instance: DeployedInstanc
   const triggers = [...role.timers]
     .filter(([, timer]) => timer.component === deployed.name)
     .map(([handler, { trigger }]) => ({ handler, trigger }));
-  return { role, component, deployed, route: table.roles[role.name]?.components[deployed.name], handlers, triggers };
+  return { role, component, deployed, route: deployed.route, handlers, triggers };
 }
 
 export function handlersFor({ triggers }: InstanceRoutes, ...kinds: readonly Trigger["kind"][]): readonly string[] {
@@ -65,12 +65,12 @@ export function isEndOfChannels({ role, component }: InstanceRoutes, to: Readonl
 export function losesStateInCrash(routes: InstanceRoutes, object: object): boolean {
   const { deployed, route } = routes;
   // A field that starts with a binding is state only if a handler assigns it, which the compiler knows.
-  const fields = [...stateOf(object).map(({ name }) => name), ...Object.keys(route?.state ?? {}).map(memberOf)];
+  const fields = [...stateOf(object).map(({ name }) => name), ...Object.keys(route.state ?? {}).map(memberOf)];
   const hasVolatileField =
     fields.some((name) => !deployed.durable.includes(name)) ||
     Object.values(Object.getOwnPropertyDescriptors(object)).some(({ value }) => typeof value === "function");
   return (
-    hasVolatileField || route?.observesRestart === true || handlersFor(routes, "after", "start", "recover").length > 0
+    hasVolatileField || route.observesRestart === true || handlersFor(routes, "after", "start", "recover").length > 0
   );
 }
 

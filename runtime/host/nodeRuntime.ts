@@ -446,7 +446,7 @@ export class NodeRuntime implements Backlog {
     const problem = host.findInputProblem(message);
     if (problem === undefined) return false;
     const rejection = printRejection(printLogical(message.from), host.instance.role, message.handler, problem);
-    host.reportRejection(rejection);
+    host.problems.reportRejection(rejection);
     this.transport.reject?.(message.from, rejection);
     return true;
   }

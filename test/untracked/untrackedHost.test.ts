@@ -65,7 +65,7 @@ it.each([
   ["@Durable() readonly rows = new Map<string, unknown>();", true],
   ["@Durable() readonly rows: number[] = [];", true],
 ])("with %s, tracks the volatile state: %s", (field, isTracked) => {
-  expect(hostOf(`${field} @On() ping(): void {}`).host.isTracked).toBe(isTracked);
+  expect(hostOf(`${field} @On() ping(): void {}`).host.membrane.canUndo).toBe(isTracked);
 });
 
 it("logs the writes to a durable object through a volatile field and through a local", () => {
@@ -96,7 +96,7 @@ it("logs the writes to a durable collection that untracked state and a timer hol
   deliver("link");
   deliver("add");
   fireTimers();
-  expect([host.isTracked, stored("seen")]).toEqual([false, new Set([1, 2])]);
+  expect([host.membrane.canUndo, stored("seen")]).toEqual([false, new Set([1, 2])]);
 });
 
 it.each(["", "@Durable() list: number[] = [];"])(
@@ -169,7 +169,7 @@ it("still checks the keys of a partitioned container", () => {
     { "riven.plan.ts": PLAN },
   );
   for (const key of "abcdef") deliver("put", { key });
-  expect([host.isTracked, problems]).toEqual([false, [expect.stringContaining("which belongs to partition 1")]]);
+  expect([host.membrane.canUndo, problems]).toEqual([false, [expect.stringContaining("which belongs to partition 1")]]);
 });
 
 it.each([
@@ -187,7 +187,10 @@ it.each([
     (text) => text.replace("this.rows.set(", `${write} $&`),
   );
   deliver("put", { key: ["a", "b", "c", "d"].find((key) => partitionOf(key, 2) === 0) });
-  expect([host.isTracked, problems]).toEqual([false, [expect.stringContaining("wrote to the replica of banned")]]);
+  expect([host.membrane.canUndo, problems]).toEqual([
+    false,
+    [expect.stringContaining("wrote to the replica of banned")],
+  ]);
 });
 
 it("logs a write to an index that is no element, through a view and through a local", () => {

@@ -51,7 +51,7 @@ export class World {
     [this.#inFlight, this.#timers, this.#syncs] = [[], new Map<string, () => void>(), []];
     this.#incarnation++;
     this.#hosts = this.deployment.instances.map((instance) => this.#host(instance));
-    for (const host of this.#hosts) if (!host.isTracked) this.untracked.add(host.instance.number);
+    for (const host of this.#hosts) if (!host.membrane.canUndo) this.untracked.add(host.instance.number);
     for (const host of this.#hosts) {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat?.(round);
       if (host.coordination?.isStopped !== true) this.#activate(host, () => host.start());

@@ -264,7 +264,7 @@ describe("an instance with untracked state", () => {
     const stage = new Stage(UNTRACKED);
     stage.ask((node, say) => ++node.count && action(node, say));
     expect(stage.payloadsOf("answer@reply")).toMatchObject([{ error: {} }]);
-    expect([stage.host.isTracked, stage.stops, stage.read(({ count }) => count)]).toEqual([false, [], 1]);
+    expect([stage.host.membrane.canUndo, stage.stops, stage.read(({ count }) => count)]).toEqual([false, [], 1]);
   });
 
   it("continues after a payload that cannot be decoded", () => {

@@ -87,7 +87,7 @@ describe.each([
 ])("with %s", (_, main, comparesRoutingKeys) => {
   it.each(KEYED)("%s is allowed for an own key, and stops the instance for another", (_, field, act) => {
     const stage = new Stage(routes(main), { comparesRoutingKeys });
-    expect(stage.host.isTracked).toBe(main !== VOLATILE);
+    expect(stage.host.membrane.canUndo).toBe(main !== VOLATILE);
     stage.ask(act(MINE), MINE);
     expect(stage).toMatchObject({ violations: [], failures: [], answers: { length: 2 } });
     // The second stage has no entries yet, and the first has.

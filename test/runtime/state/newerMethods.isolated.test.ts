@@ -89,7 +89,7 @@ describe.each(UPSERTS)("%s", (_, entryOf) => {
 
   it.each(STATES)("is checked for ownership in %s state", (state, durable) => {
     const stage = new Stage(routes(durable));
-    expect(stage.host.isTracked).toBe(state === "tracked");
+    expect(stage.host.membrane.canUndo).toBe(state === "tracked");
     expect(stage.ask((node) => entryOf(node.map, mine).n, mine)).toBe(0);
     stage.ask((node) => entryOf(node.map, theirs).n, mine);
     expect(stage.violations).toMatchObject([{ access: { field: "map", keys: [theirs] } }]);

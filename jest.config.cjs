@@ -3,7 +3,8 @@ const { paths } = require("./tsconfig.json").compilerOptions;
 /** These packages are ES modules only, which Jest's `require` cannot load as they are. */
 const ES_MODULES = [
   ...["@hpcc-js", "@noble", "@peculiar", "asn1js", "magic-string", "pvtsutils", "pvutils"],
-  ...["sugar-high", "unplugin"],
+  ...["@babel/code-frame", "@babel/helper-validator-identifier", "@babel/parser", "@nestjs", "commander"],
+  ...["fast-check", "js-tokens", "sugar-high", "to-fast-properties", "unplugin"],
 ];
 
 /**

@@ -16,8 +16,7 @@ export function contentOf(
   if (items !== undefined) return { names: [], values: items, prototype: null };
   const describe = (key: PropertyKey): TypedPropertyDescriptor<unknown> | undefined =>
     Object.getOwnPropertyDescriptor(object, key);
-  const isContent = (name: string): boolean =>
-    !name.startsWith(HIDDEN) && (name !== "stack" || !types?.isNativeError(object));
+  const isContent = (name: string): boolean => !name.startsWith(HIDDEN) && (name !== "stack" || !Error.isError(object));
   const properties = keysOf(object).flatMap((key) =>
     isContent(String(key)) ? { name: String(key), ...describe(key) } : [],
   );

@@ -7,19 +7,16 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { root } from "./lib/commands.mjs";
 
 const [dist] = process.argv.slice(2);
 const inBuild = (path) => join(dist, relative("dist", path));
 const originalOf = (path) => path.replace(/\.cjs$/, ".js");
-const { engines, exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const entries = Object.values(exports).filter(({ types }) => types !== undefined);
 const isCopied = (entry) => "module-sync" in entry;
-// Node's own error would tell the user to edit Riven's files.
-const requireSupport = `if (!process.features.require_module)
-  throw new Error("Riven needs a Node that can require ES modules (${engines.node}), but runs on " + process.version + ". Upgrade Node.");
-`;
 
 for (const entry of entries) {
   // Both formats share the same types. `"module": "node16"` describes a Node that cannot require an ES module.
@@ -32,7 +29,7 @@ for (const entry of entries) {
   if (isCopied(entry)) continue;
   // A tool that reads the file without running it must see the default export too.
   const named = hasDefault ? `exports.__esModule = true;\nexports.default = require(${original}).default;\n` : "";
-  writeFileSync(inBuild(entry.default), `${requireSupport}Object.assign(exports, require(${original}));\n${named}`);
+  writeFileSync(inBuild(entry.default), `Object.assign(exports, require(${original}));\n${named}`);
 }
 
 /** Makes each copy import the other copies, and locate the package's files as its original does. */
@@ -40,6 +37,8 @@ const asCopy = {
   name: "as-copy",
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^\./ }, ({ path }) => ({ path: path.replace(/\.js$/, ".cjs"), external: true }));
+    // This package is an ES module too, and is small enough to copy.
+    onResolve({ filter: /^to-fast-properties$/ }, ({ path }) => ({ path: fileURLToPath(import.meta.resolve(path)) }));
     onLoad({ filter: /\.js$/ }, ({ path }) => {
       const url = `require("node:url").pathToFileURL(__dirname + "/${basename(path)}").href`;
       return { contents: readFileSync(path, "utf8").replaceAll("import.meta.url", url) };

@@ -12,10 +12,6 @@ const parts = {
     about: "the files *.nightly.test.ts, and all other tests with more seeds and cases; takes paths",
     command: ["scripts/test.mjs", "nightly"],
   },
-  "node-versions": {
-    about: "npm test on the other supported versions of Node; needs micromamba",
-    command: tsx("test/package/otherNodes.ts"),
-  },
   integrations: {
     about: "fixtures through the command line, editors, bundlers and Jest",
     command: tsx("test/integrations/compare.ts", "--part", tonight),

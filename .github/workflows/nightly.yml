@@ -19,7 +19,7 @@ jobs:
       matrix:
         parts:
           - tests
-          - node-versions integrations vscode
+          - integrations vscode
           - fuzz fuzz-order fuzz-rules fuzz-restarts fuzz-aliases fuzz-keys fuzz-loading fuzz-plans grammar causes
           - crashes
           - faults
@@ -31,7 +31,7 @@ jobs:
           init-shell: none
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
       - run: npm ci
       - if: matrix.parts != 'faults'

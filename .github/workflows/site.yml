@@ -24,7 +24,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v5
       - run: npm run docs

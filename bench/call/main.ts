@@ -60,7 +60,7 @@ async function bundlePrograms(): Promise<void> {
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     banner: { js: 'import { createRequire as c } from "node:module"; const require = c(import.meta.url);' },
     alias: { "riven/runtime": "./runtime/entry/eager.ts" },
   });

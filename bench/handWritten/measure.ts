@@ -41,7 +41,7 @@ export async function measureHandWritten(
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
   });
   const tls = usesTls ? await issueCertificate(directory) : undefined;
   const cores = chooseCores();

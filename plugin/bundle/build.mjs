@@ -44,7 +44,7 @@ const withOwnLocation = {
   },
 };
 
-const common = { absWorkingDir: root, bundle: true, platform: "node", target: "node20", logLevel: "warning" };
+const common = { absWorkingDir: root, bundle: true, platform: "node", target: "node22", logLevel: "warning" };
 
 await build({
   ...common,

@@ -33,7 +33,7 @@ export class CodeCache {
    * privilege.
    */
   constructor(folder: string) {
-    // The tag stands for V8's version and flags. Node 20.20.2 keeps that of earlier releases, but crashes on their code.
+    // The tag stands for V8's version and flags. A patch release of Node can keep it, and yet crash on earlier code.
     const engine = [process.version, process.platform, process.arch, cachedDataVersionTag()];
     this.#file = join(folder, `${engine.join("-")}.v8cache`);
     this.#saved = read(this.#file);

@@ -16,7 +16,7 @@ const common = {
   bundle: true,
   platform: "node",
   format: "cjs",
-  target: "node20",
+  target: "node22",
   // `import.meta.resolve` is used only when the thread runs from source.
   define: { "import.meta.url": "__filenameUrl", "import.meta.resolve": "undefined" },
   banner: { js: '"use strict";\nconst __filenameUrl = require("node:url").pathToFileURL(__filename).href;' },

@@ -93,7 +93,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
       format: "esm",
       platform: "node",
       conditions: ["module-sync", ...(options.conditions ?? [])], // Node's conditions, without the bundler-only `module`
-      target: standaloneRoot === undefined ? `node${process.versions.node}` : "node20.19",
+      target: "node26",
       keepNames: true, // roles are identified by class name
       sourcemap: standaloneRoot === undefined ? "linked" : "external",
       sourcesContent: false,

@@ -17,7 +17,6 @@ import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
 import { writtenNames } from "./binding/renamedVariables.ts";
-import { speedUpSpread } from "./binding/speedUpSpread.ts";
 import { parseModule, type Path } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
 import { dependsOnRiven, moduleNameOf, packageOf, readPackage } from "./packageOf.ts";
@@ -104,7 +103,6 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
     state.edit,
     lowerAsync(paths, edits, options?.isCovered),
     bindReferences(paths, edits, options?.isCovered),
-    (path: Path) => speedUpSpread(path, edits),
   ];
   let separators = 0;
   for (const path of paths) {

@@ -1,8 +1,7 @@
 /** The module hook of `riven/register`. */
-import type { LoadHook } from "node:module";
 import { buildSync } from "esbuild";
 import { bindModule, isProjectModule, withInlineMap } from "./bindModule.ts";
-import { asynchronousHook, type TransformModule } from "./installHooks.ts";
+import type { TransformModule } from "./installHooks.ts";
 import { listBuiltModules, needsBinding, type ListedModules } from "./listedModules.ts";
 import { loadInPlace } from "./loadInPlace.ts";
 
@@ -16,6 +15,3 @@ export const transformModule: TransformModule = (loaded, file) => {
   const bound = bindModule(rewritten ?? loaded.text, file, hasTypes ? { buildSync } : undefined);
   return bound === undefined ? rewritten : withInlineMap(bound);
 };
-
-/** `module.register` finds the hook by this name. */
-export const load: LoadHook = asynchronousHook(transformModule);

@@ -1,8 +1,7 @@
 /** Applies the rewrite in place inside Node's module hooks, which get a module after its own loader has compiled it. */
-import { readFileSync, writeSync } from "node:fs";
-import type { LoadHook } from "node:module";
+import { readFileSync } from "node:fs";
 import { isTypeScriptSource, mentionsAheadOrPure } from "./findAheadModules.ts";
-import { asynchronousHook, type LoadedModule } from "./installHooks.ts";
+import type { LoadedModule } from "./installHooks.ts";
 import { overlay } from "./overlay.ts";
 import { rewriteInPlace, type BuiltApplication } from "./rewriteInPlace.ts";
 
@@ -28,11 +27,7 @@ export function loadInPlace({ text: loaded, format }: LoadedModule, path: string
     error.stack = `Error: ${error.message}`;
     throw error;
   }
-  // The hooks of Node 20 have a thread of their own, whose streams write late.
-  if (!warned.has(application.warnings)) writeSync(2, `${application.warnings}\n`);
+  if (!warned.has(application.warnings)) process.stderr.write(`${application.warnings}\n`);
   warned.add(application.warnings);
   return format.startsWith("module") ? module.javascript.module : module.javascript.commonjs;
 }
-
-/** The hook of registerInPlace.ts, which `module.register` finds by this name. */
-export const load: LoadHook = asynchronousHook(loadInPlace);

@@ -10,8 +10,7 @@
  *
  * @module riven/register
  */
-import { extname } from "node:path";
 import { transformModule } from "./hooks.ts";
 import { installHooks } from "./installHooks.ts";
 
-installHooks(transformModule, new URL(`./hooks${extname(import.meta.url)}`, import.meta.url));
+installHooks(transformModule);

@@ -1,6 +1,5 @@
 /** Activates `Ahead` in the commands that `riven verify` and `riven plan` run, and leaves their other modules alone. */
-import { extname } from "node:path";
 import { installHooks } from "./installHooks.ts";
 import { loadInPlace } from "./loadInPlace.ts";
 
-installHooks(loadInPlace, new URL(`./loadInPlace${extname(import.meta.url)}`, import.meta.url));
+installHooks(loadInPlace);

@@ -34,6 +34,6 @@ export function toJavaScript(code: string, file: string, isModule: boolean): { c
   return transpile(code, file, {
     ...(isModule ? { format: "esm" } : { format: "cjs", define, banner }),
     platform: "node",
-    target: "node20",
+    target: "node26",
   });
 }

@@ -4,7 +4,6 @@
  *     throw new Error("full");                          // is reported as it is
  *     throw { toString: () => String(this.count++) };   // is copied, because printing it would change the state
  */
-import { isNativeError } from "node:util/types";
 import { descriptorOf } from "../../decorators/metadata.ts";
 import { ERROR_CODES } from "../../decorators/conventions.ts";
 import { rawOf } from "../state/membraneViews.ts";
@@ -23,8 +22,8 @@ export function printableError(error: unknown): unknown {
   if (Object(error) !== error) return error;
   const raw = rawOf(error as object) ?? (error as object);
   const isPrimitive = (name: string): boolean => {
-    // Node 20 formats the stack even for its descriptor, which costs several times as much as a rejected request.
-    if (name === "stack" && isNativeError(raw) && Object.hasOwn(raw, name)) return true;
+    // V8 keeps the stack behind an accessor of its own.
+    if (name === "stack" && Error.isError(raw) && Object.hasOwn(raw, name)) return true;
     const property = descriptorOf(raw, name) ?? { value: undefined };
     return "value" in property && Object(property.value) !== property.value;
   };
@@ -48,7 +47,7 @@ export function printableError(error: unknown): unknown {
 
 /** Tests for the error of an exhausted stack, to which V8 gives no code. It runs no getter of the author's. */
 export function isStackOverflow(error: unknown): boolean {
-  return isNativeError(error) && descriptorOf(error, "message")?.value === "Maximum call stack size exceeded";
+  return Error.isError(error) && descriptorOf(error, "message")?.value === "Maximum call stack size exceeded";
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * Gives the collections of the state the methods that only some versions of Node have. The engine's own `getOrInsert`
+ * Gives the collections of the state the methods that the engine implements on internal slots. Its own `getOrInsert`
  * never calls `set`, so it would write past the log and the ownership check:
  *
  *     this.carts.getOrInsert(m.user, []).push(m.item);
@@ -35,11 +35,9 @@ const SET_METHODS = Object.fromEntries(
 
 /** Defines the newer methods in terms of the basic ones of `prototype`, and makes each unknown method throw. */
 export function addNewerMethods(prototype: object, collection: CollectionName): void {
-  const native = { Map, Set }[collection].prototype;
   const methods: Record<string, Method> = collection === "Map" ? MAP_METHODS : SET_METHODS;
-  // A method exists only if a plain collection has it, and a polyfill may load after this module.
-  for (const [name, method] of Object.entries(methods))
-    Object.defineProperty(prototype, name, { get: () => (name in native ? method : undefined), configurable: true });
+  for (const [name, value] of Object.entries(methods))
+    Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
   for (const name of unknownMethods(collection)) {
     const value = (): never => {
       throw new TypeError(`A ${collection} in the state does not support ${name}. Use its other methods.`);

@@ -154,7 +154,7 @@ function contentOf(raw: object, observed: object | undefined): Part["content"] {
 
 /** Newer engines keep the stack behind an accessor that works only on the error itself. */
 export function isStack(raw: object, name: string | symbol): boolean {
-  return name === "stack" && types.isNativeError(raw);
+  return name === "stack" && Error.isError(raw);
 }
 
 function emptyCopy(raw: object): object {
@@ -169,5 +169,5 @@ function emptyBuiltIn(raw: object): object {
   if (raw instanceof Map) return new Map();
   if (raw instanceof Set) return new Set();
   if (Array.isArray(raw)) return [];
-  return types.isNativeError(raw) ? new Error() : {};
+  return Error.isError(raw) ? new Error() : {};
 }

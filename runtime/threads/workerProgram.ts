@@ -4,7 +4,7 @@
  * and a cache keeps it for as long as its inputs are unchanged.
  */
 import { once } from "node:events";
-import { accessSync, constants, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { accessSync, constants, existsSync, mkdirSync } from "node:fs";
 // The usual banner of an esbuild bundle declares the name `createRequire` itself.
 import { Module } from "node:module";
 import { tmpdir } from "node:os";
@@ -152,17 +152,6 @@ function unpack(embedded: string, role: RoleClass): WorkerProgram {
   const source = process.getBuiltinModule("node:zlib").gunzipSync(Buffer.from(embedded, "base64")).toString();
   // The packages that the plugin's option `external` names are installed beside the application's bundle.
   const bundle = pathOfModule(moduleOfRole(role));
-  const packages = findUp("node_modules", dirname(bundle));
-  let directory: TemporaryDirectory | undefined;
-  try {
-    directory = temporaryDirectory("riven-threads-");
-    const path = join(directory.path, PROGRAM_FILE);
-    writeFileSync(path, source);
-    if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
-    return { module: path, release: () => directory?.release() };
-  } catch {
-    directory?.release();
-    const url = pathToFileURL(join(dirname(bundle), `riven-${PROGRAM_FILE}`)).href;
-    return { module: { url, source }, release: () => undefined };
-  }
+  const url = pathToFileURL(join(dirname(bundle), `riven-${PROGRAM_FILE}`)).href;
+  return { module: { url, source }, release: () => undefined };
 }

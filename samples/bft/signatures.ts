@@ -1,9 +1,9 @@
-import { generateKeyPairSync, sign, verify, type KeyObject, type KeyPairKeyObjectResult } from "node:crypto";
+import { generateKeyPairSync, sign, verify, type KeyObject } from "node:crypto";
 import { pure } from "riven";
 import { idOf, type Message, type Proposal, type Signed, type Vote } from "./messages.ts";
 
 /** @param scheme `ed25519`, or the name of a curve for ECDSA, such as `secp384r1`. */
-export function createKeys(scheme: string): KeyPairKeyObjectResult {
+export function createKeys(scheme: string): { publicKey: KeyObject; privateKey: KeyObject } {
   return scheme === "ed25519" ? generateKeyPairSync("ed25519") : generateKeyPairSync("ec", { namedCurve: scheme });
 }
 

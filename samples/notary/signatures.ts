@@ -26,7 +26,7 @@ export const verify = pure(
 
 /** Returns the public key of a secret, in the PEM format. */
 export function publicKeyOf(secret: string): string {
-  return createPublicKey(privateKeyOf(secret)).export({ format: "pem", type: "spki" }).toString();
+  return createPublicKey(privateKeyOf(secret)).export({ format: "pem", type: "spki" });
 }
 
 const privateKeyOf = cached((secret) => {

@@ -1,5 +1,5 @@
 /** A class with one field of each lattice type, and generators of random activations on it. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../decorators/index.ts";
 
 type Ballot = readonly [round: number, proposer: string];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../decorators/index.ts";
 import { compareOrdered, type Ordered } from "../../decorators/maxReg.ts";
 import { contentsOf, latticeSteps, Ledger, applyStep, type Step } from "./latticeSteps.ts";
@@ -28,24 +28,24 @@ function joined(a: Ledger, b: Ledger): Ledger {
 const ledgers = latticeSteps.map(ledgerAfter);
 
 describe("merge", () => {
-  it("is commutative", () => {
-    fc.assert(
+  it("is commutative", async () => {
+    await fc.assert(
       fc.property(ledgers, ledgers, (a, b) => {
         expect(contentsOf(joined(a, b))).toEqual(contentsOf(joined(b, a)));
       }),
     );
   });
 
-  it("is associative", () => {
-    fc.assert(
+  it("is associative", async () => {
+    await fc.assert(
       fc.property(ledgers, ledgers, ledgers, (a, b, c) => {
         expect(contentsOf(joined(joined(a, b), c))).toEqual(contentsOf(joined(a, joined(b, c))));
       }),
     );
   });
 
-  it("is idempotent", () => {
-    fc.assert(
+  it("is idempotent", async () => {
+    await fc.assert(
       fc.property(ledgers, ledgers, (a, b) => {
         const both = joined(a, b);
         expect(contentsOf(joined(both, b))).toEqual(contentsOf(both));
@@ -54,8 +54,8 @@ describe("merge", () => {
     );
   });
 
-  it("does not modify its argument", () => {
-    fc.assert(
+  it("does not modify its argument", async () => {
+    await fc.assert(
       fc.property(ledgers, ledgers, latticeSteps, (a, b, later) => {
         const before = contentsOf(a);
         const both = joined(a, b);
@@ -67,14 +67,14 @@ describe("merge", () => {
 });
 
 describe("operations", () => {
-  it("give the same result when reordered or repeated", () => {
+  it("give the same result when reordered or repeated", async () => {
     const shuffled = latticeSteps.chain((steps) =>
       fc.tuple(
         fc.constant(steps),
         fc.shuffledSubarray([...steps, ...steps], { minLength: 2 * steps.length, maxLength: 2 * steps.length }),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(shuffled, ([steps, others]) => {
         expect(contentsOf(ledgerAfter(others))).toEqual(contentsOf(ledgerAfter(steps)));
         expect(ledgerAfter(others).fired).toBe(ledgerAfter(steps).fired);
@@ -82,8 +82,8 @@ describe("operations", () => {
     );
   });
 
-  it("are equivalent to merges", () => {
-    fc.assert(
+  it("are equivalent to merges", async () => {
+    await fc.assert(
       fc.property(latticeSteps, latticeSteps, (first, second) => {
         const together = contentsOf(ledgerAfter([...first, ...second]));
         expect(contentsOf(joined(ledgerAfter(first), ledgerAfter(second)))).toEqual(together);
@@ -101,8 +101,8 @@ describe("the order of a MaxReg", () => {
   );
   const ordered: fc.Arbitrary<Ordered> = fc.oneof(part, fc.array(part, { maxLength: 3 }));
 
-  it("is total, antisymmetric and transitive", () => {
-    fc.assert(
+  it("is total, antisymmetric and transitive", async () => {
+    await fc.assert(
       fc.property(ordered, ordered, ordered, (a, b, c) => {
         expect(Math.sign(compareOrdered(a, b)) + Math.sign(compareOrdered(b, a))).toBe(0);
         if (compareOrdered(a, b) <= 0 && compareOrdered(b, c) <= 0) expect(compareOrdered(a, c)).toBeLessThanOrEqual(0);
@@ -111,8 +111,8 @@ describe("the order of a MaxReg", () => {
     );
   });
 
-  it("selects the greatest value in any arrival order", () => {
-    fc.assert(
+  it("selects the greatest value in any arrival order", async () => {
+    await fc.assert(
       fc.property(ordered, ordered, ordered, (a, b, c) => {
         const values = [
           [a, b, c],

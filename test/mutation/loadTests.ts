@@ -58,7 +58,7 @@ export async function bundleTests(...more: readonly Plugin[]): Promise<(given: I
     write: false,
     platform: "node",
     format: "cjs",
-    target: "node20",
+    target: "node26",
     logLevel: "error",
   });
   const script = new Script(

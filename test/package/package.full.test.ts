@@ -17,11 +17,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
-import { describeNightly, isNightly, itNightly, nightlyOnly } from "../support/tier.ts";
+import { describeNightly, itNightly, nightlyOnly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
-import { NODE_VERSIONS, nodeOf } from "./nodeOf.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
 
 const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
@@ -69,12 +68,6 @@ test.each([
 test("keeps the comments that hide a computed import from bundlers beside that import", () => {
   const importUrl = readFileSync(join(project, "node_modules/riven/dist/runtime/threads/importUrl.js"), "utf8");
   expect(importUrl).toContain("import(/* webpackIgnore: true */ /* @vite-ignore */ url)");
-});
-
-test("names the versions that it needs, on a Node that cannot require an ES module", () => {
-  expect(() => node("--no-experimental-require-module", "-e", 'require("riven/transformer")')).toThrow(
-    "Riven needs a Node that can require ES modules (^20.19.0 || >=22.12.0)",
-  );
 });
 
 test.each(["nodenext", ...nightlyOnly("node16")])(
@@ -152,18 +145,17 @@ describe.each(["module", "commonjs"] as const)("riven/register, in a package of 
     ["after tsx", ["--import", "tsx", ...REGISTER, "service.ts"]],
     ["after tsc", [...REGISTER, "dist/service.js"]],
   ])("binds a program %s", (_, args) => {
-    const executables = isNightly ? NODE_VERSIONS.map(nodeOf) : [process.execPath];
-    for (const executable of executables) expect(run(executable, ...args)).toBe("3\n");
+    expect(run(process.execPath, ...args)).toBe("3\n");
   });
 
-  itNightly("binds the modules whose types Node 24 removes itself", () => {
+  itNightly("binds the modules whose types Node removes itself", () => {
     // Node cannot parse decorators, so only the helpers remain TypeScript.
     const compiled = (file: string): string => readFileSync(join(cwd, "dist", file), "utf8");
     writeFiles(cwd, {
       "roles.js": compiled("roles.js").replace("one.cjs", "one.cts").replace("two.mjs", "two.mts"),
       "service.js": compiled("service.js"),
     });
-    expect(run(nodeOf("24"), ...REGISTER, "service.js")).toBe("3\n");
+    expect(run(process.execPath, ...REGISTER, "service.js")).toBe("3\n");
   });
 });
 

@@ -85,7 +85,7 @@ it("computes ahead in a bundle without any package", () => {
   const outfile = join(scratch, "elsewhere/main.cjs");
   writeFiles(cwd, {
     "build.mjs": `import { build } from "esbuild"; import riven from "riven/unplugin";
-      const common = { entryPoints: ["src/main.ts"], bundle: true, platform: "node", target: "node20", minify: true };
+      const common = { entryPoints: ["src/main.ts"], bundle: true, platform: "node", target: "node26", minify: true };
       await build({ ...common, outfile: ${JSON.stringify(outfile)}, plugins: [riven.esbuild()] });`,
   });
   expect(node(cwd, "build.mjs")).toBe("passed\n");

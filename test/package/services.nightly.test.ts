@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeFiles, type Files } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, root } from "./installPackage.ts";
-import { NODE_VERSIONS, nodeOf } from "./nodeOf.ts";
 
 const TOOLCHAINS = "test/package/toolchains";
 const tool = (path: string): string => join(root, TOOLCHAINS, "node_modules", path);
@@ -102,8 +101,8 @@ describe("under tsx", () => {
     expect(output).toContain("Counter runs as 2 partitions on 2 threads, by name.");
   });
 
-  it.each(NODE_VERSIONS)("starts again on Node %s without a build", (version) => {
-    expect(run(nodeOf(version), cwd, TSX, "src/main.ts")).toMatch(new RegExp(`^passed\n${EXPECTED}\nCounter runs as`));
+  it("starts again without a build", () => {
+    expect(run(process.execPath, cwd, TSX, "src/main.ts")).toMatch(new RegExp(`^passed\n${EXPECTED}\nCounter runs as`));
   });
 
   it("gives its workers neither the compiler nor the loader", () => {
@@ -131,10 +130,10 @@ describe("under tsx", () => {
     expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n2 2 true/);
   });
 
-  it.each(NODE_VERSIONS)("runs in a CommonJS package on Node %s", (version) => {
+  it("runs in a CommonJS package", () => {
     const folder = join(project, "tsx-commonjs");
     if (!existsSync(folder)) createApplication("tsx-commonjs", "commonjs");
-    expect(run(nodeOf(version), folder, TSX, "src/main.ts")).toContain(`passed\n${EXPECTED}\n`);
+    expect(run(process.execPath, folder, TSX, "src/main.ts")).toContain(`passed\n${EXPECTED}\n`);
   });
 });
 
@@ -239,8 +238,8 @@ describe.each(["module", "commonjs"] as const)("after plain tsc, as %s", (type) 
     expect(node(cwd, TSC)).toBe("passed\n");
   });
 
-  it.each(NODE_VERSIONS)("then runs on Node %s without any flag", (version) => {
-    expect(run(nodeOf(version), cwd, "dist/main.js")).toContain(`passed\n${EXPECTED}\n`);
+  it("then runs without any flag", () => {
+    expect(run(process.execPath, cwd, "dist/main.js")).toContain(`passed\n${EXPECTED}\n`);
   });
 
   it("refuses a stale build, and runs without its sources only if told to", () => {
@@ -293,7 +292,7 @@ it("names the plugin that Vitest lacks, before it builds", () => {
 describe("in a bundle", () => {
   const esbuild = (options: string): Files => ({
     "build.mjs": `import { build } from "esbuild"; import riven from "riven/unplugin";
-      const common = { entryPoints: ["src/main.ts"], bundle: true, platform: "node", target: "node20", keepNames: true };
+      const common = { entryPoints: ["src/main.ts"], bundle: true, platform: "node", target: "node26", keepNames: true };
       await build({ ...common, outfile: "out/main.cjs", ${options} });`,
   });
 

@@ -11,11 +11,10 @@ import { withFreePorts } from "../runtime/tcp/process/localCluster.ts";
 import { until } from "../runtime/tcp/transport/network.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, OFFLINE, offlineInstall } from "./installPackage.ts";
-import { nodeOf } from "./nodeOf.ts";
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-tutorial-")));
 const project = join(scratch, "tutorial");
-const node = nodeOf("24");
+const node = process.execPath;
 const env = { ...OFFLINE, PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
 const servers: { readonly pid: number; readonly closed: Promise<unknown> }[] = [];
 

@@ -21,7 +21,7 @@ export function printGraph(root: unknown, asTree = false): string {
     return text;
   };
   const printObject = (value: object): string => {
-    if (types.isNativeError(value)) return value.name;
+    if (Error.isError(value)) return value.name;
     const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
     if (tag === "Map" || tag === "Set") return `${tag} { ${[...(value as Iterable<unknown>)].map(print).join(", ")} }`;
     if (types.isRegExp(value)) return `${String(value)} at ${value.lastIndex}`;

@@ -22,7 +22,7 @@ const WORKER = ownModule("runtime/ahead/runPureWorker");
 const COMMON = {
   bundle: true,
   platform: "node",
-  target: "node20.19",
+  target: "node26",
   write: false,
   logLevel: "silent",
 } satisfies BuildOptions;

@@ -14,13 +14,13 @@ export interface MethodPlace {
 export function findMethod(text: string, className: string, method: string): MethodPlace | undefined {
   const lines = linesOf(text);
   const opening = new RegExp(
-    `^\\s*(?:@[\\w.]+(?:\\(.*?\\))?\\s+|export\\s+|default\\s+|abstract\\s+)*class\\s+${quoted(className)}\\b`,
+    `^\\s*(?:@[\\w.]+(?:\\(.*?\\))?\\s+|export\\s+|default\\s+|abstract\\s+)*class\\s+${RegExp.escape(className)}\\b`,
   );
   const begin = lines.findIndex((line) => opening.test(line));
   if (begin < 0) return undefined;
   const end = endOf(lines, begin);
   const heading = new RegExp(
-    `^\\s+(?:@[\\w.]+(?:\\(.*?\\))?\\s+)*(?:(?:public|protected|private|override|async)\\s+)*${quoted(method)}\\s*(?:<.*>)?\\(`,
+    `^\\s+(?:@[\\w.]+(?:\\(.*?\\))?\\s+)*(?:(?:public|protected|private|override|async)\\s+)*${RegExp.escape(method)}\\s*(?:<.*>)?\\(`,
   );
   const at = lines.findIndex((line, index) => index > begin && index <= end && heading.test(line));
   return at < 0 ? undefined : { line: at + 1, endLine: endOf(lines, at) + 1 };
@@ -33,8 +33,4 @@ function endOf(lines: readonly string[], begin: number): number {
   const indent = /^\s*/.exec(first)?.[0] ?? "";
   const end = lines.findIndex((line, index) => index > begin && line.startsWith(`${indent}}`));
   return end < 0 ? begin : end;
-}
-
-function quoted(name: string): string {
-  return name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 }

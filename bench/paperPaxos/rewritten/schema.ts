@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/paperPaxos/riven.plan.ts",
     "folder": "bench/paperPaxos/rewritten",
-    "digest": "0fcf3d961f53c2ad",
+    "digest": "eb116aba31c71d0f",
     "parts": ["coordination", "validation"]
   },
   "roles": {
@@ -207,4 +207,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 8dd8129c
+// riven checksum 211ce068

@@ -164,20 +164,6 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...RIVEN_ROWS,
 ]);
 
-/** The rows that the oldest supported version of Node lacks. */
-const RECENT: ReadonlySet<string> = new Set([
-  ...COLLECTION_ROWS.map(([name]) => name).filter((name) => !name.startsWith("$")),
-  ...["RegExp.escape", "Error.isError"],
-]);
-
-/**
- * Tests whether a member may be undefined where the program runs. A call of it may then throw, and both branches of a
- * test for it are live.
- */
-export function mayBeMissing(name: string): boolean {
-  return RECENT.has(name);
-}
-
 /** The exports of Node's modules that are globals too. */
 const GLOBAL_EXPORTS =
   /^(?:buffer#(?=Buffer$)|perf_hooks#(?=performance$)|url#(?=URL(?:SearchParams)?$)|util#(?=Text(?:En|De)coder$))/;

@@ -22,10 +22,10 @@ import {
   type ObjectKind,
   isSender,
 } from "../domain/heap.ts";
-import { NUMBER, pointerTo, primitive, STRING, UNDEFINED } from "../domain/types.ts";
+import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Data, LocalObject, Value, Callee, Handle } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
-import { canonicalName, findRow, isOfPackage, mayBeMissing } from "../library/table.ts";
+import { canonicalName, findRow, isOfPackage } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
 import type { Reason } from "../../model/reason.ts";
@@ -108,10 +108,7 @@ export function libraryValue(run: Activation, given: string): Data {
   const name = canonicalName(given);
   const row = findRow(name);
   if (row?.class === "constant") return run.constant(row.value);
-  if (row !== undefined) {
-    const member = functionObject(run, { kind: "libraryValue", name }, { kind: "library", name, row });
-    return mayBeMissing(name) ? run.data(member.term, { bits: UNDEFINED, objects: member.objects }) : member;
-  }
+  if (row !== undefined) return functionObject(run, { kind: "libraryValue", name }, { kind: "library", name, row });
   // A namespace or a default export goes by the name of its package.
   const own = name
     .replace(/#(?:default)?$/, "")

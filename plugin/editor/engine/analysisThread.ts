@@ -116,7 +116,7 @@ export class AnalysisThread {
       waiting?.settle("value" in answer ? answer.value : undefined);
     });
     let reason = "";
-    worker.on("error", (error) => {
+    worker.on("error", (error: Error) => {
       reason = `: ${error.stack ?? error.message}`;
     });
     worker.on("exit", () => {

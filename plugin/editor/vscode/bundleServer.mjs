@@ -20,7 +20,7 @@ export async function bundleServer(folder) {
     keepNames: true, // for readable stack traces in the log
     platform: "node",
     format: "cjs",
-    target: "node20",
+    target: "node22",
     // `import.meta.resolve` is used only when the thread runs from source.
     define: { "import.meta.url": "__filenameUrl", "import.meta.resolve": "undefined" },
     banner: { js: 'const __filenameUrl = require("node:url").pathToFileURL(__filename).href;' },

@@ -33,7 +33,7 @@ await build({
   minify: true,
   platform: "node",
   format: "cjs",
-  target: "node20",
+  target: "node22",
   external: ["vscode"],
   logLevel: "warning",
 });

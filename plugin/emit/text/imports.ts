@@ -1,5 +1,4 @@
 /** Prints the import block of a generated file. */
-import { cached } from "../../model/lookUp.ts";
 import { LINE_WIDTH } from "./emittedFile.ts";
 
 export interface ImportedName {
@@ -14,7 +13,7 @@ export interface ImportedName {
 
 /** Prints sorted import statements, one per module, with packages first. */
 export function printImports(names: readonly ImportedName[]): string {
-  const bySpecifier = groupBy(mergeSame(names), (name) => name.specifier);
+  const bySpecifier = Map.groupBy(mergeSame(names), (name) => name.specifier);
   return [...bySpecifier.entries()]
     .sort(([a], [b]) => compareBy([distance(a), a], [distance(b), b]))
     .flatMap(([specifier, group]) => printModule(specifier, group))
@@ -23,7 +22,7 @@ export function printImports(names: readonly ImportedName[]): string {
 
 /** Merges duplicate imports. The result is a value import if any duplicate is. */
 function mergeSame(names: readonly ImportedName[]): readonly ImportedName[] {
-  const groups = groupBy(names, ({ specifier, name, local }) => JSON.stringify([specifier, name, local]));
+  const groups = Map.groupBy(names, ({ specifier, name, local }) => JSON.stringify([specifier, name, local]));
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map((name) => ({ ...name, typeOnly: group.every(({ typeOnly }) => typeOnly) })),
   );
@@ -76,10 +75,4 @@ function compareBy(a: readonly string[], b: readonly string[]): number {
     if (item !== other) return item < other ? -1 : 1;
   }
   return 0;
-}
-
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) cached(groups, keyOf(item), () => []).push(item);
-  return groups;
 }

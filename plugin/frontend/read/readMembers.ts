@@ -35,5 +35,5 @@ function membersUsed(member: ClassMemberTypes, all: readonly string[]): readonly
 
 function memberName(member: ClassMemberTypes): string {
   if (Node.isConstructorDeclaration(member)) return "constructor";
-  return Node.isClassStaticBlockDeclaration(member) ? "" : member.getName();
+  return Node.hasName(member) ? member.getName() : "";
 }

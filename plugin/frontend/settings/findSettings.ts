@@ -57,7 +57,8 @@ export function findSettings(
   const repeated = new Set(loading.map((node) => meaningOf(program, node)));
 
   const application = files.filter((file) => !isOfThreads(file));
-  const isOwn: NodeTest = (node) => !isPure(node) && !isLink(node) && !(isOfThreads(node) && isHandler(node));
+  const isHandlerOfThreads: NodeTest = (node) => isOfThreads(node) && isHandler(node);
+  const isOwn: NodeTest = (node) => !isPure(node) && !isLink(node) && !isHandlerOfThreads(node);
   return codeOf(program, application, isOwn, isFunctionOfThreads, methodOf).flatMap((node) => {
     const origin = configuredBy(program, shared, node);
     if (origin === undefined || operations.has(operationOf(node) ?? "")) return [];

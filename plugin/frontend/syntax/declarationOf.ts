@@ -1,4 +1,4 @@
-import { Node, ts, type Identifier, type Symbol as MorphSymbol } from "ts-morph";
+import { Node, ts, type Identifier, type MemberName, type Symbol as MorphSymbol } from "ts-morph";
 import { isReference } from "./references.ts";
 
 /** Returns the name in a symbol's declaration. The symbol of a default export is itself named `default`. */
@@ -7,7 +7,7 @@ export function declaredName({ name, valueDeclaration }: ts.Symbol): string {
 }
 
 /** Resolves an identifier, following imports. In `{ x }` it resolves to the variable, not the property. */
-export function symbolOf(identifier: Identifier): MorphSymbol | undefined {
+export function symbolOf(identifier: MemberName): MorphSymbol | undefined {
   const parent = identifier.getParent();
   const symbol =
     Node.isShorthandPropertyAssignment(parent) && parent.getNameNode() === identifier

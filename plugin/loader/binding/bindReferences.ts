@@ -104,7 +104,7 @@ export function bindReferences(paths: readonly Path[], edits: Edits, isCovered =
       );
     } else if (node.type === "ExportSpecifier") {
       edits.replace(startOf(node.local), endOf(node.local), isRenamed ? local : `${local} as ${exported}`);
-      edits.append(parent.node, `; var ${local} = $riven().wrap(${node.local.name}, "${name}");`);
+      edits.append(parent.node, `; var ${local} = $riven().wrap(${keyName(node.local) ?? ""}, "${name}");`);
     }
   }
 
@@ -121,7 +121,7 @@ export function bindReferences(paths: readonly Path[], edits: Edits, isCovered =
       if (module !== undefined) wrapValue(path, module);
     } else if (node.type === "ExportSpecifier" || node.type === "ExportNamespaceSpecifier") {
       const isLocal = node.type === "ExportSpecifier" && sourceOf(path) === undefined;
-      const name = importedName(isLocal ? resolve(node.local.name, path)?.parent : path);
+      const name = importedName(isLocal ? resolve(keyName(node.local) ?? "", path)?.parent : path);
       if (name !== undefined) bindExport(path, name);
     } else if (node.type === "ExportAllDeclaration") {
       const module = moduleOf(node.source) ?? "";

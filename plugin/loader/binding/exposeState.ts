@@ -69,7 +69,7 @@ export function exposeState(paths: readonly Path[], edits: Edits, writtenName: W
       const isCalled = parent.key === "callee" || parent.key === "tag";
       if (isField && isCalled) addGetter(owner, name);
       const dot = edits.find(".", endOf(use.object));
-      if (use.optional !== true) edits.replace(dot, dot + 1, "");
+      if (use.type === "MemberExpression" || !use.optional) edits.replace(dot, dot + 1, "");
       rename(isField && !isCalled ? field : `[${key}]`);
     }
   }
@@ -125,7 +125,8 @@ function privateMembersOf({ body }: Class): readonly Member[] {
 
 /** Each evaluation of a class has names of its own, and a decorator must receive its member as it was written. */
 function canLower(path: Path<Class>): boolean {
-  const isPlain = (member: Member): boolean => member.type !== "ClassAccessorProperty" && !member.decorators?.length;
+  const isPlain = (member: Member): boolean =>
+    member.type !== "ClassAccessorProperty" && !("decorators" in member && member.decorators?.length);
   return runsOnce(path) && privateMembersOf(path.node).every(isPlain);
 }
 

@@ -33,7 +33,7 @@ const SUPER = "$riven().forward((key) => super[key], (key, value) => { super[key
 export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = false): (path: Path) => void {
   const uses = findUses(paths);
   const isLowered = (node: Node): node is FunctionNode => {
-    const isAsyncFunction = isFunction(node) && node.async === true && node.generator !== true;
+    const isAsyncFunction = isFunction(node) && node.async && node.generator !== true;
     return isAsyncFunction && uses.get(node)?.has("native") !== true;
   };
   const isInLoweredArrow = (path: Path): boolean =>

@@ -21,7 +21,7 @@ export function parseModule(code: string, dialect: "jsx" | "typescript" = "jsx")
       sourceType: "unambiguous",
       attachComment: false,
       errorRecovery: true, // CommonJS allows a top-level `return`
-      plugins: [dialect, "decorators", "decoratorAutoAccessors", "deprecatedImportAssert", "sourcePhaseImports"],
+      plugins: [dialect, "decorators", "decoratorAutoAccessors", "sourcePhaseImports"],
     });
     return descendants({ node: program, parent: undefined, key: "" });
   } catch {

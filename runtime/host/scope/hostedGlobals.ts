@@ -68,10 +68,7 @@ const integrity = Object.fromEntries(
 
 /** A proxy of an error is no error itself. */
 const errors = {
-  get isError(): Callback | undefined {
-    const native = Reflect.get(Error, "isError") as Callback | undefined;
-    return native && ((value) => native(isProxy(value) ? (rawOf(value as object) ?? value) : value));
-  },
+  isError: (value: unknown): boolean => Error.isError(isProxy(value) ? (rawOf(value as object) ?? value) : value),
 };
 
 /** A native method finds none of the entries of a view, so `Map.prototype.get.call(view, key)` needs the view's own. */

@@ -1,5 +1,4 @@
 /** The view of a record or of an instance of a class in the state. */
-import { isNativeError } from "node:util/types";
 import { classOf, VIEWED } from "../../wire/codec/plainData.ts";
 import { type Change, type ChangeListener, Inserted } from "../../state/changes.ts";
 import type { RestrictedLocation, ViewTracker } from "../../state/membrane.ts";
@@ -235,7 +234,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
     const { raw, tracker } = this;
     if (name === VIEWED) return inheritsFrom(view, this.proxy) ? undefined : raw;
     if (typeof name === "symbol")
-      return name === Symbol.toStringTag && isNativeError(raw) ? "Error" : Reflect.get(raw, name, view);
+      return name === Symbol.toStringTag && Error.isError(raw) ? "Error" : Reflect.get(raw, name, view);
     if (this.isMember(name)) return Reflect.get(raw, name, view);
     const location = this.locationToRead(name);
     const value: unknown = Reflect.get(raw, name, isStack(raw, name) ? raw : view);

@@ -8,7 +8,7 @@
  */
 import { BYTES, headOf, MAJOR_BITS, ONE_BYTE_HEAD, TAG, TAG_BUFFER, TEXT, UNSIGNED } from "./heads.ts";
 import { isSharedCopy, surrender, takeOver } from "./sharedCopies.ts";
-import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
+import { encodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 
 export type Attachment = string | Uint8Array;
 
@@ -98,7 +98,7 @@ function encodingOf(tag: number, value: Attachment): readonly Uint8Array[] {
   ];
   if (typeof value !== "string")
     return tag === TAG_ATTACHED_BUFFER ? [tagHead(TAG_BUFFER), ...string(BYTES, value)] : string(BYTES, value);
-  return isWellFormed(value)
+  return value.isWellFormed()
     ? string(TEXT, Buffer.from(value))
     : [tagHead(TAG_WTF8), ...string(BYTES, encodeWtf8(value))];
 }

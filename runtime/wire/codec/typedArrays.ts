@@ -27,10 +27,7 @@ const TAGS: ReadonlyMap<string, number> = new Map([
   ["Float64Array", 86],
 ]);
 
-/** Node 20 has no `Float16Array`. */
-const CLASSES = new Map(
-  [...TAGS].map(([name, tag]) => [tag, Reflect.get(globalThis, name) as TypedArrayClass | undefined]),
-);
+const CLASSES = new Map([...TAGS].map(([name, tag]) => [tag, Reflect.get(globalThis, name) as TypedArrayClass]));
 
 /** Returns the tag of a typed array; undefined for any other object, and for an instance of a subclass. */
 export function typedArrayTag(value: object): number | undefined {

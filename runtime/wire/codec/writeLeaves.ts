@@ -13,7 +13,7 @@ import { TAG_DATE } from "./dates.ts";
 import { BYTES, FLOAT, NEGATIVE, ONE_BYTE_HEAD, TAG, TAG_BUFFER, TEXT, UNSIGNED } from "./heads.ts";
 import { attach, out, reserve } from "./output.ts";
 import { copyToShare } from "./sharedCopies.ts";
-import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
+import { encodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 
 /** Up to these lengths, a loop is faster than a native call. */
 const SHORT_TEXT = 48;
@@ -137,7 +137,7 @@ function writeLongText(position: number, value: string): number {
 function writeOtherText(position: number, value: string): number {
   const size = Buffer.byteLength(value);
   const isAscii = size === value.length;
-  if (!isAscii && !isWellFormed(value)) return writeBytes(writeHead(position, TAG, TAG_WTF8), encodeWtf8(value));
+  if (!isAscii && !value.isWellFormed()) return writeBytes(writeHead(position, TAG, TAG_WTF8), encodeWtf8(value));
   const content = reserve(writeHead(position, TEXT, size), size);
   // Latin-1 is a plain copy.
   out.block.buffer.write(value, content, size, isAscii ? "latin1" : "utf8");

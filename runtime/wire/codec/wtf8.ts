@@ -15,11 +15,6 @@ const LONE_SURROGATE = /(\p{Surrogate})/u;
 /** Matches an encoded surrogate in bytes that were read as Latin-1. */
 const ENCODED_SURROGATE = /(\xed[\xa0-\xbf][\x80-\xbf])/;
 
-/** Tests whether UTF-8 can represent a string. */
-export function isWellFormed(text: string): boolean {
-  return (text as unknown as { isWellFormed(): boolean }).isWellFormed();
-}
-
 export function encodeWtf8(text: string): Uint8Array {
   // `split` puts the captured separators at the odd positions.
   const pieces = text.split(LONE_SURROGATE).map((piece, i) => {
@@ -42,5 +37,5 @@ export function decodeWtf8(bytes: Uint8Array): string | undefined {
         : String.fromCharCode(0xd000 | ((piece.charCodeAt(1) & 0x3f) << 6) | (piece.charCodeAt(2) & 0x3f)),
     )
     .join("");
-  return !isWellFormed(text) && Buffer.compare(encodeWtf8(text), bytes) === 0 ? text : undefined;
+  return !text.isWellFormed() && Buffer.compare(encodeWtf8(text), bytes) === 0 ? text : undefined;
 }

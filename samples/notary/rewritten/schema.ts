@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/notary/riven.plan.ts",
     "folder": "samples/notary/rewritten",
-    "digest": "0cd1a049c7663c0f",
+    "digest": "a2b6140aaa80cee1",
     "parts": ["timers", "async", "validation"]
   },
   "roles": {
@@ -74,4 +74,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum bef6520a
+// riven checksum a95ab9a5

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/raft/riven.plan.ts",
     "folder": "samples/raft/rewritten",
-    "digest": "a15e4178ff54de73",
+    "digest": "c373decf28e5dd62",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -213,4 +213,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 1aba73ac
+// riven checksum 66235705

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/search/search.ts",
     "folder": "samples/search/rewritten",
-    "digest": "8a8fd09fd766ad01",
+    "digest": "a66977285487d320",
     "parts": ["timers", "async", "coordination"]
   },
   "roles": {
@@ -85,4 +85,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum dbf6a73e
+// riven checksum e57ffb19

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc/riven.plan.ts",
     "folder": "samples/twopc/rewritten",
-    "digest": "bd86ea0f21c8f316",
+    "digest": "e648b4fd71e62f0a",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -154,4 +154,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 071e1a8b
+// riven checksum 9b5b95a6

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/viewstamped/riven.plan.ts",
     "folder": "samples/viewstamped/rewritten",
-    "digest": "dd15bedc212f8696",
+    "digest": "a79b14b19df92960",
     "parts": ["validation"]
   },
   "roles": {
@@ -267,4 +267,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum dd92b9f3
+// riven checksum b5c2d4fd

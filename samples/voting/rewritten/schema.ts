@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/voting/riven.plan.ts",
     "folder": "samples/voting/rewritten",
-    "digest": "0f0b3f45903f01eb",
+    "digest": "bb083f2ce7e344e3",
     "parts": ["validation"]
   },
   "roles": {
@@ -77,4 +77,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum bae37ad9
+// riven checksum 23e59e83

@@ -1,16 +1,16 @@
 import * as crypto from "node:crypto";
 import * as util from "node:util";
 import * as zlib from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Buffer as BrowserBuffer } from "../../../docs/playground/engine/node/buffer.ts";
 import { crc32, createHash } from "../../../docs/playground/engine/node/crypto.ts";
 import { isDeepStrictEqual, RecordingProxy, types } from "../../../docs/playground/engine/node/util.ts";
 import { linkModules } from "../../../docs/playground/engine/verifier/linkModules.ts";
 
 describe("the playground's substitutes behave like Node", () => {
-  it("in hashes and checksums", () => {
+  it("in hashes and checksums", async () => {
     const algorithms = fc.constantFrom("md5", "sha1", "sha256", "sha512", "shake256");
-    fc.assert(
+    await fc.assert(
       fc.property(algorithms, fc.string({ unit: "binary" }), fc.uint8Array(), (name, text, bytes) => {
         const options = name === "shake256" ? { outputLength: 5 } : {};
         const expected = crypto.createHash(name, options).update(text).update(bytes).digest("hex");
@@ -20,8 +20,8 @@ describe("the playground's substitutes behave like Node", () => {
     );
   });
 
-  it.each(["base64url", "base64", "hex", "latin1", "utf8"] as const)("in the encoding %s", (encoding) => {
-    fc.assert(
+  it.each(["base64url", "base64", "hex", "latin1", "utf8"] as const)("in the encoding %s", async (encoding) => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 20 }), (bytes) => {
         const text = Buffer.from(bytes).toString(encoding);
         expect(BrowserBuffer.from(bytes).toString(encoding)).toBe(text);

@@ -1,5 +1,6 @@
 /** Derives programs from the grammar, and shrinks them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
+import { xorshift128plus } from "pure-rand/generator/xorshift128plus";
 import { OBJECTS } from "./objects.ts";
 import { CATALOGUE, PRIMITIVES } from "./primitives.ts";
 import {
@@ -201,9 +202,9 @@ class Sketches extends fc.Arbitrary<Sketch> {
   }
 
   /** The context is the position of the last successful candidate. Those before it have just failed, so they come last. */
-  shrink(sketch: Sketch, context: unknown): fc.Stream<fc.Value<Sketch>> {
+  shrink(sketch: Sketch, context: unknown): IteratorObject<fc.Value<Sketch>> {
     const all = smallerSketches(sketch).map((one, i) => new fc.Value(one, i));
-    return fc.Stream.of(...all.slice(Number(context)), ...all.slice(0, Number(context)));
+    return [...all.slice(Number(context)), ...all.slice(0, Number(context))].values();
   }
 }
 
@@ -212,6 +213,9 @@ export function sketches(favoured?: RegExp): fc.Arbitrary<Sketch> {
   return new Sketches(favoured);
 }
 
+/** Returns the first sketch that fast-check draws from a seed. `fc.sample` would do so asynchronously. */
 export function sketchOf(seed: number, favoured?: RegExp): Sketch {
-  return fc.sample(sketches(favoured), { seed, numRuns: 1 })[0] as Sketch;
+  const generator = xorshift128plus(seed);
+  generator.jump();
+  return generateSketch(new fc.Random(generator), favoured);
 }

@@ -1,5 +1,5 @@
 /** Applies the five checks to programs, and shrinks those that fail. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { SourceFile } from "ts-morph";
 import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
@@ -126,17 +126,24 @@ function countPrecision({ opaque, handlers }: Role, count: Count): void {
   }
 }
 
+interface Shrunk {
+  readonly program: FuzzedProgram;
+  readonly fault: Fault;
+}
+
 /** Returns the smallest program, derived from that of a seed, that has a fault of the same kind. */
-export function shrink(
+export async function shrink(
   seed: number,
   kind: string,
   options: Options,
   milliseconds: number,
   favoured?: RegExp,
-): { readonly program: FuzzedProgram; readonly fault: Fault } | undefined {
-  let smallest: ReturnType<typeof shrink>;
+): Promise<Shrunk | undefined> {
+  let smallest: Shrunk | undefined;
+  const deadline = performance.now() + milliseconds;
   const passed = new Set<string>();
   const hasNoFault = fc.property(sketches(favoured), (sketch) => {
+    if (performance.now() > deadline) return true;
     const program = printProgram(sketch);
     const text = JSON.stringify(program);
     if (passed.has(text)) return true;
@@ -146,6 +153,7 @@ export function shrink(
     else passed.add(text);
     return fault?.kind !== kind;
   });
-  fc.check(hasNoFault, { seed, numRuns: 1, plugins: [fc.interruptAfterTimeLimit(milliseconds)] });
+  // Without its default reporter, fast-check shrinks a failure but does not throw.
+  await fc.assert(hasNoFault, { seed, numRuns: 1, noDefaultPlugins: true });
   return smallest;
 }

@@ -47,7 +47,7 @@ function withTimeLimit(examine: () => Fault | undefined): Fault | undefined {
   }
 }
 
-function main(): number {
+async function main(): Promise<number> {
   const { values } = parseArgs({ options: FLAGS });
   if (values.help) {
     process.stdout.write(HELP);
@@ -84,7 +84,9 @@ function main(): number {
     const [smallest] = failures.filter(({ fault }) => fault.kind === kind).sort((a, b) => a.size - b.size);
     if (smallest === undefined) continue;
     const shrunk =
-      seconds > 0 && kind !== HANG ? shrink(smallest.seed, kind, { checks }, seconds * 1000, favoured) : undefined;
+      seconds > 0 && kind !== HANG
+        ? await shrink(smallest.seed, kind, { checks }, seconds * 1000, favoured)
+        : undefined;
     const { source, messages } = shrunk?.program ?? printProgram(sketchOf(smallest.seed, favoured));
     const { details } = shrunk?.fault ?? smallest.fault;
     console.log(
@@ -104,7 +106,7 @@ function main(): number {
 class UsageError extends Error {}
 
 try {
-  process.exitCode = main();
+  process.exitCode = await main();
 } catch (error) {
   const isUsageError = error instanceof UsageError || (error instanceof TypeError && "code" in error);
   if (!isUsageError) throw error;

@@ -132,9 +132,9 @@ describe("the grammar fuzzer", () => {
     expect(programs.some((program) => examine(program, options)?.kind === kind)).toBe(true);
   });
 
-  it("shrinks a failing program", () => {
+  it("shrinks a failing program", async () => {
     const failing = programs.find((program) => examine(program, DROPPED_READS)?.kind === "missing read");
-    const shrunk = shrink(Number(failing?.name), "missing read", DROPPED_READS, 60_000);
+    const shrunk = await shrink(Number(failing?.name), "missing read", DROPPED_READS, 60_000);
     expect(shrunk?.program.messages.length).toBeLessThanOrEqual(2);
     expect(shrunk?.program.source.match(/void \{ ; \}/g)?.length).toBeGreaterThanOrEqual(1);
   });

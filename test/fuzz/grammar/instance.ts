@@ -1,7 +1,6 @@
 /** Runs the role of a program without the runtime, in V8 or in the reference interpreter. */
 import { transformSync } from "@swc/core";
 import { createHash, createHmac, randomBytes, randomInt, randomUUID, timingSafeEqual } from "node:crypto";
-import { types } from "node:util";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally, injective, pure } from "riven";
 import type { IrProgram } from "../../../plugin/core/ir/ir.ts";
 import { Halt, run, type RunOptions } from "../../support/core/interpreter.ts";
@@ -209,7 +208,7 @@ export class Instance {
       );
     } catch (error) {
       if (error instanceof Halt) throw error;
-      if (/call stack|Invalid string length|allocation failed/.test(types.isNativeError(error) ? error.message : ""))
+      if (/call stack|Invalid string length|allocation failed/.test(Error.isError(error) ? error.message : ""))
         throw new Exhausted();
       // Printing a thrown part of the state is not an access of the handler.
       this.#recorder?.detach();

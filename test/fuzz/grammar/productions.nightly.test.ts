@@ -1,7 +1,6 @@
 import { ts } from "ts-morph";
 import { INTL_CLASSES } from "../../../decorators/constants.ts";
 import { canonicalName, ROWS } from "../../../plugin/core/library/table.ts";
-import { hasNative } from "../../plugin/core/library/natives.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { GRAMMAR, simplest, type Derivation } from "./derivation.ts";
 import { openPrograms } from "./examine.ts";
@@ -114,8 +113,7 @@ describe("the grammar", () => {
     // Only models and loops call helpers, the timer modules share the models of the globals, and a namespace has no behaviour of its own.
     const rows = [...ROWS]
       .filter(([name, row]) => !/^\$|@@|timers.*#./.test(name) && !SAMPLED_ROWS.test(name) && row.class !== "namespace")
-      .map(([name]) => name)
-      .filter((name) => (name === "Promise.try" ? "try" in Promise : hasNative(name)));
+      .map(([name]) => name);
     expect(rows.filter((name) => !used.has(name)).sort()).toEqual(
       ROWS_WITHOUT_PRODUCTION.filter((name) => ROWS.has(name)).sort(),
     );

@@ -2,7 +2,7 @@
  * Checks the monotonicity analysis by execution. Each generated component that it accepts runs on the same inputs in
  * different orders, and must send the same messages. The compiler's own trials must agree.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import { findDivergence } from "../../../plugin/analysis/reordering/findDivergence.ts";
 import { readSource, roleOf } from "../../support/protocolInMemory.ts";
@@ -22,12 +22,16 @@ export interface OrderCheck {
 }
 
 /** @param runs The number of pairs of orders for each accepted component. */
-export function checkOrders(seed: number, runs: number): OrderCheck {
-  return checkComponents(fc.sample(arbitraryComponent(), { seed, numRuns: BATCH }), seed, runs);
+export async function checkOrders(seed: number, runs: number): Promise<OrderCheck> {
+  return checkComponents(await fc.sample(arbitraryComponent(), { seed, numRuns: BATCH }), seed, runs);
 }
 
 /** @param seed The seed for the inputs. */
-export function checkComponents(components: readonly GeneratedComponent[], seed: number, runs: number): OrderCheck {
+export async function checkComponents(
+  components: readonly GeneratedComponent[],
+  seed: number,
+  runs: number,
+): Promise<OrderCheck> {
   const { protocol } = readSource(printRoles(components));
   const wrong: string[] = [];
   let [accepted, sending] = [0, 0];
@@ -39,16 +43,19 @@ export function checkComponents(components: readonly GeneratedComponent[], seed:
     accepted += 1;
     const run = createRunner(component, parks);
     let sent = 0;
-    const outcome = fc.check(
+    let orders: Record<"one" | "other", readonly Input[]> | undefined;
+    const keepCounterexample: fc.Plugin<[NonNullable<typeof orders>]> = () => ({
+      onAllRunsComplete: ({ counterexample }) => void (orders = counterexample?.[0]),
+    });
+    await fc.assert(
       fc.property(twoOrders(component), ({ one, other }) => {
         const result = run(one);
         if (result !== "") sent += 1;
         return result === run(other);
       }),
-      { seed, numRuns: runs },
+      { seed, numRuns: runs, noDefaultPlugins: true, plugins: [keepCounterexample] },
     );
     if (sent > 0) sending += 1;
-    const [orders] = outcome.counterexample ?? [];
     if (orders !== undefined)
       wrong.push([...describe(component), `  ${print(orders.one)}`, `  ${print(orders.other)}`].join("\n"));
     else if (findDivergence(role, { forwarded, parks }) !== undefined)

@@ -1,5 +1,5 @@
 /** Generates components whose handlers update state and send messages that depend on it. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CONDITIONS, ONCE } from "./conditions.ts";
 import { FIELDS } from "./state.ts";
 import { TOPICS, type Topic } from "./topics.ts";

@@ -16,7 +16,7 @@ Wrongly accepted components are printed shortest first, each with two orders tha
 Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
 `;
 
-function main(): number {
+async function main(): Promise<number> {
   const options = {
     seconds: { type: "string" },
     seed: { type: "string" },
@@ -39,7 +39,7 @@ function main(): number {
   const wrong: string[] = [];
   let [components, accepted] = [0, 0];
   for (let seed = first; performance.now() < until; seed++) {
-    const result = checkOrders(seed, runs);
+    const result = await checkOrders(seed, runs);
     components += result.components;
     accepted += result.accepted;
     wrong.push(...result.wrong.map((text) => `seed ${String(seed)}\n${text}`));
@@ -57,4 +57,4 @@ function main(): number {
   return wrong.length > 0 ? 1 : 0;
 }
 
-process.exitCode = main();
+process.exitCode = await main();

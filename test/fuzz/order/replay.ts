@@ -1,6 +1,6 @@
 /** Runs the handlers of a generated component as plain code, on the same inputs in two orders. */
 import { compileFunction } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import ts from "typescript";
 import { Counter, MaxReg, Tally } from "../../../decorators/index.ts";
 import type { OrderSensitivity } from "../../../plugin/analysis/monotonicity/orderBlocker.ts";

@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, realpathSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { installPackage, linkPackage } from "../installPackage.ts";
-import { NODE_VERSIONS, nodeOf } from "../nodeOf.ts";
 import { describeToolchain, REGISTER, run, tool, TOOLCHAINS, TSPC, type Toolchain } from "./describeToolchain.ts";
 import { TS_PATCH, type Variant } from "./workspace.ts";
 
@@ -35,10 +34,8 @@ function andThen(first: string, second: () => string): string {
   return first.startsWith("passed") ? second() + first : first;
 }
 
-function register(version: (typeof NODE_VERSIONS)[number], format: Format): Toolchain {
-  const args = [...REGISTER, "src/main.ts"];
-  const name = `riven/register on Node ${version}`;
-  return { name, ...format, packages: ALL, run: (app) => run(app, args, { executable: nodeOf(version) }) };
+function register(format: Format): Toolchain {
+  return { name: "riven/register", ...format, packages: ALL, run: (app) => run(app, [...REGISTER, "src/main.ts"]) };
 }
 
 function tsPatch(format: Format): Toolchain {
@@ -112,7 +109,7 @@ function bundler(name: string, format: Format): Toolchain {
 }
 
 const TOOLS: readonly ((format: Format) => Toolchain)[] = [
-  ...NODE_VERSIONS.map((version) => (format: Format) => register(version, format)),
+  register,
   tsPatch,
   (format) => underJest("esbuild", format),
   (format) => underJest("ts-jest", format),

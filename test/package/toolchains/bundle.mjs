@@ -12,7 +12,7 @@ const BUNDLERS = {
     const { build } = await import("esbuild");
     await build({
       ...{ entryPoints: [entry], outfile: join(folder, name), format, bundle: true, sourcemap: true },
-      ...{ platform: "node", target: "node20" },
+      ...{ platform: "node", target: "node26" },
       plugins: [riven.esbuild()],
     });
   },
@@ -38,7 +38,7 @@ const BUNDLERS = {
   async webpack() {
     const { default: webpack } = await import("webpack");
     const stats = await promisify(webpack)({
-      ...{ entry, mode: "production", target: "node20", devtool: "source-map", cache: { type: "filesystem" } },
+      ...{ entry, mode: "production", target: "node26", devtool: "source-map", cache: { type: "filesystem" } },
       output: { path: folder, filename: name, module: format === "esm" },
       experiments: { outputModule: format === "esm" },
       resolve: { extensionAlias: { ".js": [".ts", ".js"] } },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { applyEdits, overlap, placeAfter } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Edit } from "../../../plugin/diagnostics/diagnostic.ts";
 
@@ -17,11 +17,11 @@ const edits = (length: number): fc.Arbitrary<readonly Edit[]> =>
       ),
     );
 
-test("placeAfter locates unedited text after the edits", () => {
+test("placeAfter locates unedited text after the edits", async () => {
   const cases = fc
     .string({ maxLength: 20 })
     .chain((text) => fc.tuple(fc.constant(text), fc.nat(text.length), edits(text.length)));
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ([original, at, changes]) => {
       // Track a unique marker at a position that no edit touches.
       if (changes.some(({ span }) => span.start <= at && at <= span.end)) return;

@@ -13,7 +13,7 @@ const input = join(folder, "main.ts");
 const repository = join(import.meta.dirname, "..", "..", "..");
 
 async function compile(code: string, id: string): Promise<{ code: string; map: string }> {
-  const compiled = await transform(code, { loader: "ts", sourcefile: id, sourcemap: true, target: "node20" });
+  const compiled = await transform(code, { loader: "ts", sourcefile: id, sourcemap: true, target: "node26" });
   return { code: compiled.code, map: compiled.map };
 }
 
@@ -37,7 +37,7 @@ async function withEsbuild(name: string, options?: RivenOptions): Promise<unknow
       bundle: true,
       platform: "node",
       format: "esm",
-      target: "node20",
+      target: "node26",
       sourcemap: true,
       logLevel: "silent",
       packages: "external",

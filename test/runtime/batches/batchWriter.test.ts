@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CHANNELS, LENGTH_BYTES, LONGEST_REQUEST_ID } from "../../../runtime/batches/batchFormat.ts";
 import { BatchWriter } from "../../../runtime/batches/batchWriter.ts";
 import { NAMED_CLIENTS, type Numbering } from "../../../runtime/batches/numbering.ts";
@@ -77,15 +77,15 @@ const message = fc
 
 afterEach(() => jest.restoreAllMocks());
 
-it("carries every extension, and payloads from none to more than a block", () => {
-  fc.assert(
+it("carries every extension, and payloads from none to more than a block", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(message), { maxLength: 6 }), (turns) => {
       expect(read(write(turns)).map(contentOf)).toEqual(turns.flat().map(contentOf));
     }),
   );
 });
 
-it("shows the same messages and faults in bursts as one by one, also in a damaged batch", () => {
+it("shows the same messages and faults in bursts as one by one, also in a damaged batch", async () => {
   const outcomeOf = (frame: Uint8Array, takesBursts: boolean): unknown => {
     const reader = new BatchReader(undefined, takesBursts);
     try {
@@ -99,7 +99,7 @@ it("shows the same messages and faults in bursts as one by one, also in a damage
     return [short, ...senders.flatMap((from) => [short, short.with({ from })])];
   });
   const damage = fc.array(fc.tuple(fc.nat(), fc.oneof(fc.nat({ max: 5 }), fc.nat({ max: 255 }))), { maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(repeated, { maxLength: 4 }), damage, (bursts, changes) => {
       for (const frame of write([bursts.flat()])) {
         for (const [position, byte] of changes) frame[position % frame.length] = byte;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { OutgoingStream } from "../../../runtime/batches/outgoingStream.ts";
 import { printLogical } from "../../../runtime/wire/address.ts";
 import type { Message } from "../../../runtime/wire/message.ts";
@@ -85,7 +85,7 @@ it("delivers exactly once and in order after a cut at any byte", () => {
   }
 });
 
-it("does so in any interleaving of sends, writes, acknowledgements and cuts", () => {
+it("does so in any interleaving of sends, writes, acknowledgements and cuts", async () => {
   const amount = fc.oneof(fc.integer({ min: 1, max: 60 }), fc.integer({ min: 1, max: 70_000 }));
   const step = fc.oneof(
     { weight: 3, arbitrary: amount.map((size) => (wire: Wire) => wire.send(size)) },
@@ -95,7 +95,7 @@ it("does so in any interleaving of sends, writes, acknowledgements and cuts", ()
     fc.constant((wire: Wire) => wire.cut()),
     fc.constant((wire: Wire) => wire.stream.shrink()),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: "max" }), (steps) => {
       const wire = new Wire();
       for (const take of steps) take(wire);

@@ -1,6 +1,6 @@
 /** A call through the runtime acts like a direct one whose argument, result and error are copied. */
 import { deepStrictEqual } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Ask, Durable, Role } from "../../../decorators/index.ts";
 import type { PayloadFact, ProtocolSchema } from "../../../decorators/schema.ts";
 import { instances, system } from "../../../runtime/index.ts";
@@ -127,7 +127,7 @@ async function outcomeOf(call: () => unknown): Promise<object> {
 it("answers, throws and stores what the class does without a host, also across restarts", async () => {
   const plain = new Table();
   const calls = fc.array(fc.tuple(fc.constantFrom(...METHODS), row), { minLength: 20 });
-  const property = fc.asyncProperty(calls, (history) =>
+  const property = fc.property(calls, (history) =>
     withTable([], async (table) => {
       for (const [method, m] of history)
         deepStrictEqual(

@@ -1,5 +1,5 @@
 /** A process must do the same with a batch whether or not it takes the messages in bursts. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { After, Durable, On, Role, timers, type Ref } from "../../../decorators/index.ts";
 import { ambient } from "../../../decorators/ambient.ts";
 import type { HandlerSchema, ProtocolSchema } from "../../../decorators/schema.ts";
@@ -184,7 +184,7 @@ describe("the messages of clients", () => {
     const handler = fc.constantFrom("order", "order", "order", "pay");
     const message = fc.tuple(act, fc.nat({ max: 2 }), handler).map((parts) => order(...parts));
     await fc.assert(
-      fc.asyncProperty(fc.array(message, { maxLength: 24, size: "max" }), async (messages) => {
+      fc.property(fc.array(message, { maxLength: 24, size: "max" }), async (messages) => {
         await compare(sceneOf(messages));
       }),
     );

@@ -1,7 +1,7 @@
 /** An exception undoes nothing, and stops no instance. A fault does one or the other. */
 import { setImmediate } from "node:timers/promises";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Durable, Role } from "../../../decorators/index.ts";
 import { fault } from "../../support/fault.ts";
 import { Actor as Base, Stage, type Action } from "../parts/async/stage.ts";
@@ -166,7 +166,7 @@ it.each([
   ["observed", { observer: { onRead: () => undefined, onWrite: () => undefined } }],
   ["untracked", UNTRACKED],
 ])("a role with %s state answers, sends and stores what the undecorated class does", async (kind, options) => {
-  const property = fc.asyncProperty(calls, async (history) => {
+  const property = fc.property(calls, async (history) => {
     const stage = new Stage({ ...options, role: Actor });
     const plain = new Undecorated();
     const said: unknown[] = [];

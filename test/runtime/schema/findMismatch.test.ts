@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Definitions, Schema } from "../../../decorators/schema.ts";
 import { createValidator, findMismatch, type Strictness } from "../../../runtime/schema/findMismatch.ts";
 import { matchesText } from "../../../runtime/schema/matchesText.ts";
@@ -174,10 +174,10 @@ describe("an argument of a rewritten role", () => {
 });
 
 describe("a template literal type", () => {
-  it("matches what the corresponding regular expression matches", () => {
+  it("matches what the corresponding regular expression matches", async () => {
     const schema: Schema = { kind: "template", texts: ["", "-", "."], spans: [STRING, NUMBER] };
     const text = fc.string({ unit: fc.constantFrom("-", ".", "1", "e", "x"), maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, (one) => matchesText(schema, one) === /^.*--?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\.$/.test(one)),
       { numRuns: 3000, examples: [["a-b--1.5e-3."]] },
     );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../../decorators/index.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { DurableState } from "../../../runtime/parts/durable/durability/durableState.ts";
@@ -10,8 +10,8 @@ import { encodeChanges } from "../parts/durable/durability/encodeChanges.ts";
 const NAMES = Object.keys(new Ledger()) as readonly (keyof Ledger)[];
 
 describe("the state of lattices", () => {
-  it("reflects exactly the committed activations, and is visible to the observer", () => {
-    fc.assert(
+  it("reflects exactly the committed activations, and is visible to the observer", async () => {
+    await fc.assert(
       fc.property(latticeActivations, (activations) => {
         const membrane = createMembrane(new Ledger(), {
           observer: { onRead: () => undefined, onWrite: () => undefined },
@@ -34,9 +34,9 @@ describe("the state of lattices", () => {
     );
   });
 
-  it("is recovered after any sequence of activations, failures, snapshots and crashes", () => {
+  it("is recovered after any sequence of activations, failures, snapshots and crashes", async () => {
     const events = fc.array(fc.constantFrom("go on", "snapshot", "crash"), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(latticeActivations, events, (activations, after) => {
         let incarnation = begin([]);
         const plain = new Ledger();

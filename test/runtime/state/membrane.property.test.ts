@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createMembrane } from "../../support/observedHost.ts";
 import type { StateObserver } from "../../../tools/simulator/observe/stateObserver.ts";
 import { activations, copyOf, dump, perform, Sample } from "./stateSteps.ts";
@@ -9,8 +9,8 @@ describe.each([
   ["without an observer", {}],
   ["with an observer", { observer: silent }],
 ])("a membrane %s", (_name, options) => {
-  it("behaves like plain containers, and rolls back failed activations", () => {
-    fc.assert(
+  it("behaves like plain containers, and rolls back failed activations", async () => {
+    await fc.assert(
       fc.property(activations, (all) => {
         let plain = new Sample();
         const membrane = createMembrane(new Sample(), options);

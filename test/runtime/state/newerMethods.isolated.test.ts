@@ -1,5 +1,4 @@
 /** The engine's own methods use a collection's internal slots, past any override. So do the stand-ins here. */
-import { isNativeError } from "node:util/types";
 import type { RoleRoutes } from "../../../runtime/wire/routing/routingTable.ts";
 import type * as Probes from "../host/probe.ts";
 
@@ -41,20 +40,6 @@ beforeAll(async () => {
   ({ fault } = await import("../../support/fault.ts"));
   const { partitionOf } = await import("../../../runtime/wire/routing/partitionOf.ts");
   [mine = "", theirs = ""] = [0, 1].map((own) => ["a", "b", "c", "d", "e"].find((key) => partitionOf(key, 2) === own));
-  // A polyfill may load after the runtime.
-  provide(Map.prototype, {
-    getOrInsert(this: Map<unknown, unknown>, key: unknown, value: unknown): unknown {
-      return upsert(this, key, () => value);
-    },
-    getOrInsertComputed(this: Map<unknown, unknown>, key: unknown, compute: () => unknown): unknown {
-      return upsert(this, key, compute);
-    },
-  });
-  provide(Set.prototype, {
-    union(this: Set<unknown>, other: ReadonlySet<unknown>): Set<unknown> {
-      return new Set([...Set.prototype.values.call(this), ...other.keys()]);
-    },
-  });
 });
 
 const UPSERTS: readonly (readonly [string, (map: object, key: string) => Entry])[] = [
@@ -146,11 +131,10 @@ it("neither a newer nor an unknown method changes a received collection or a con
 });
 
 it("recognises an error behind a view", async () => {
-  provide(Error, { isError: isNativeError });
   const { HOSTED_GLOBALS } = await import("../../../runtime/host/scope/hostedGlobals.ts");
   const stage = new Stage();
   stage.ask((node) => void node.set.add(new Error("a")).add({}));
-  expect(stage.ask((node) => [...node.set].map((member) => HOSTED_GLOBALS.Error.isError?.(member)))).toEqual([
+  expect(stage.ask((node) => [...node.set].map((member) => HOSTED_GLOBALS.Error.isError(member)))).toEqual([
     true,
     false,
   ]);

@@ -1,5 +1,5 @@
 /** Generates random handlers, as sequences of steps on every kind of state, for the membrane's property tests. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Nested state of every kind. */
 export class Sample {

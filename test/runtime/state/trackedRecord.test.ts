@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createMembrane } from "../../support/observedHost.ts";
 
 class Store {
@@ -12,8 +12,8 @@ const activation = fc.record({ steps: fc.array(step, { maxLength: 150, size: "ma
 
 const LARGE = Object.fromEntries(NAMES.map((name) => [name, 0]));
 
-it("restores the order of a record after any deletions and insertions, whether or not it has been opened before", () => {
-  fc.assert(
+it("restores the order of a record after any deletions and insertions, whether or not it has been opened before", async () => {
+  await fc.assert(
     fc.property(fc.array(activation, { maxLength: 12 }), fc.constantFrom({}, LARGE), (all, initial) => {
       const membrane = createMembrane(Object.assign(new Store(), { entries: { ...initial } }), {});
       const view = membrane.view as Store;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Backlogs, LIMIT_BYTES } from "../../../runtime/threads/backlogs.ts";
 
 function charged(bytes: readonly number[]): Backlogs {
@@ -7,9 +7,9 @@ function charged(bytes: readonly number[]): Backlogs {
   return backlogs;
 }
 
-it("pauses no thread below the limit, and never the one with the most input", () => {
+it("pauses no thread below the limit, and never the one with the most input", async () => {
   const loads = fc.array(fc.nat(3 * LIMIT_BYTES), { minLength: 2, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(loads, (bytes) => {
       const backlogs = charged(bytes);
       const greatest = Math.max(...bytes);

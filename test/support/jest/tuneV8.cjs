@@ -1,6 +1,6 @@
 "use strict";
 /**
  * Makes V8 wait longer before it optimizes a function. Tests run much code briefly, so with the default threshold the
- * optimizing compiler uses a third of their CPU time. The flag does not exist after Node 20.
+ * optimizing compiler uses a third of their CPU time.
  */
-if (process.versions.node.startsWith("20.")) require("node:v8").setFlagsFromString("--interrupt-budget=1000000");
+require("node:v8").setFlagsFromString("--invocation-count-for-turbofan=20000");

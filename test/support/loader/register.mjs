@@ -1,4 +1,5 @@
 /** With `--import`, lets a process load TypeScript at a third of the start-up cost of tsx. */
-import { register } from "node:module";
+import { registerHooks } from "node:module";
+import { load, resolve } from "./hooks.mjs";
 
-register("./hooks.mjs", import.meta.url);
+registerHooks({ resolve, load });

@@ -1,6 +1,6 @@
 /**
- * The preload with which `riven plan -- COMMAND` profiles the main thread of each Node process. Node 20 refuses
- * `--cpu-prof` in `NODE_OPTIONS`, and that profile would have the positions of the compiled code.
+ * The preload with which `riven plan -- COMMAND` profiles the main thread of each Node process. The profile
+ * of `--cpu-prof` would have the positions of the compiled code.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { Session, type Profiler, type Runtime } from "node:inspector";

@@ -91,5 +91,7 @@ function renderPlace(
   const shown = Math.min(endLine, line + LONGEST_FRAME - 1);
   const excerpt = linesOf(source).slice(0, shown).join("\n");
   const options = { linesAbove: 0, linesBelow: shown - line, highlightCode: colours.isColorSupported };
-  return `${heading}\n${codeFrameColumns(excerpt, { start: { line } }, { ...options, forceColor: colours.isColorSupported })}`;
+  // Without a column, the frame marks the whole line. Babel documents that, but its types lack it.
+  const start = { line } as { line: number; column: number };
+  return `${heading}\n${codeFrameColumns(excerpt, { start }, { ...options, forceColor: colours.isColorSupported })}`;
 }

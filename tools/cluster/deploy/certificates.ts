@@ -23,7 +23,7 @@ export const SUBJECT = "O=Riven";
 async function library() {
   await import("reflect-metadata"); // the library expects the global polyfill
   const x509 = await import("@peculiar/x509");
-  x509.cryptoProvider.set(webcrypto as Parameters<typeof x509.cryptoProvider.set>[1]);
+  x509.cryptoProvider.set(webcrypto);
   return x509;
 }
 

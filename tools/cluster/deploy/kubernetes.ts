@@ -47,7 +47,7 @@ export function generateFiles(file: ClusterFile, build: string, certificates: st
 
 function printContainerfile(...instructions: readonly string[]): string {
   return `# riven deploy keeps your changes to this file.
-ARG BASE=node:24-slim
+ARG BASE=node:26-slim
 FROM \${BASE}
 ${instructions.join("\n")}
 RUN mkdir -m 777 /data /backups

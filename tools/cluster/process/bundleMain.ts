@@ -1,5 +1,5 @@
 /** The command line of a bundle. The commands that `riven` also has take the same arguments. */
-import { inspect, parseArgs, types } from "node:util";
+import { inspect, parseArgs } from "node:util";
 import { CLUSTER_FILE, jsonLog, type Parts, type Program } from "../../../runtime/tcp/index.ts";
 import { flushOutput, ignoreClosedPipes } from "../../standardStreams.ts";
 import type { Migration } from "../data/convertFields.ts";
@@ -97,7 +97,7 @@ function exitOnUncaughtError(fields: object): void {
   process.on("uncaughtException", (error: unknown, origin) => {
     const kind = origin === "unhandledRejection" ? "an unhandled rejection" : "an uncaught exception";
     // The other properties of a driver's error may hold its connection, with the password.
-    const cause = types.isNativeError(error) ? (error.stack ?? error.message) : inspect(error, { depth: 0 });
+    const cause = Error.isError(error) ? (error.stack ?? error.message) : inspect(error, { depth: 0 });
     jsonLog(fields)(`Exiting after ${kind}: ${cause}`, "error");
     process.exit(3);
   });

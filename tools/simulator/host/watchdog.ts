@@ -7,7 +7,6 @@
  */
 import { Script } from "node:vm";
 import { isDeepStrictEqual } from "node:util";
-import { isNativeError } from "node:util/types";
 import { withMutedSinks } from "../../../decorators/sink.ts";
 import { type Watchdog, resetAmbient, resetEncoder } from "../../../runtime/index.ts";
 import { restoringTraps } from "./hostCalls.ts";
@@ -41,7 +40,7 @@ class RunawayError extends Error {
 export function isRunaway(error: unknown): boolean {
   // The error may come from another realm, and V8 gives a stack overflow no code.
   return (
-    error instanceof RunawayError || (isNativeError(error) && error.message === "Maximum call stack size exceeded")
+    error instanceof RunawayError || (Error.isError(error) && error.message === "Maximum call stack size exceeded")
   );
 }
 

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/co-hashing/riven.plan.ts",
     "folder": "bench/rset/co-hashing/rewritten",
-    "digest": "41147ab2f0c8fe02",
+    "digest": "64be33a028d1055c",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -120,4 +120,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 81d0187e
+// riven checksum 2ef95c49

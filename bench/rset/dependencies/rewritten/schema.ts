@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/dependencies/riven.plan.ts",
     "folder": "bench/rset/dependencies/rewritten",
-    "digest": "01663e66d8b64d8a",
+    "digest": "11c9ff1b466c4987",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -138,4 +138,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum c8b31846
+// riven checksum db9391ef

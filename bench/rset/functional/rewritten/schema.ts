@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/functional/riven.plan.ts",
     "folder": "bench/rset/functional/rewritten",
-    "digest": "7087b79ee32f8d6f",
+    "digest": "7be68cdfdc0465d6",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -68,4 +68,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
-// riven checksum 104b9004
+// riven checksum 216a79e1

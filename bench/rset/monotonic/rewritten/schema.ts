@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/monotonic/riven.plan.ts",
     "folder": "bench/rset/monotonic/rewritten",
-    "digest": "a3c5b957acd7391d",
+    "digest": "ad9ddc734be9268f",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -137,4 +137,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum 9e70d936
+// riven checksum db8e6620

@@ -1,4 +1,4 @@
-/** The package `buffer`, corrected where it differs from the class of Node 20. */
+/** The package `buffer`, corrected where it differs from Node's class. */
 import { Buffer as Packaged } from "buffer/index.js";
 
 export const Buffer = Packaged as unknown as BufferConstructor;

@@ -40,7 +40,6 @@ export const types = {
   isMap: hasSlotOf(Map, "has"),
   isSet: hasSlotOf(Set, "has"),
   isDate: hasSlotOf(Date, "getTime"),
-  isNativeError: hasTag("Error"),
   isModuleNamespaceObject: hasTag("Module"),
   isPromise: (value: unknown) => !isProxy(value) && Object.getPrototypeOf(value ?? 0) === Promise.prototype,
   // No function here creates a key.

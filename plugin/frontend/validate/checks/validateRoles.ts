@@ -68,7 +68,7 @@ function checkExternal({ role: { node, name }, classes }: RoleCode, { report, op
   }
   for (const member of classes.flatMap((declaration) => declaration.getMembers())) {
     const isHandler = Node.isMethodDeclaration(member) && member.isAbstract();
-    if (isHandler) continue;
+    if (isHandler || Node.isIndexSignatureDeclaration(member)) continue;
 
     const location = Node.hasName(member) ? member.getNameNode() : member.getFirstChildOrThrow();
     report("RVN131", `the external role \`${name}\` can declare only abstract methods`, location, {

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/leases/riven.plan.ts",
     "folder": "test/faults/leases/rewritten",
-    "digest": "f59cd4dbd59fa4e4",
+    "digest": "2b67b63337d77069",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -81,4 +81,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum e8134f7a
+// riven checksum 5af98de2

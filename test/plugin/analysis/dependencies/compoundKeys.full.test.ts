@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compoundOf, readSegment } from "../../../../plugin/analysis/dependencies/compoundKeys.ts";
 import { operatorId } from "../../../../plugin/model/operator.ts";
 import type { Column } from "../../../../plugin/model/protocol.ts";
@@ -215,8 +215,8 @@ const sketches = fc
   );
 
 describe("recoverable segments", () => {
-  it("are equal whenever the keys are, and can be read from the key", () => {
-    fc.assert(
+  it("are equal whenever the keys are, and can be read from the key", async () => {
+    await fc.assert(
       fc.property(sketches, ({ types, texts, one, other }) => {
         const compound = compoundOf(handlerOf(types), template(texts));
         const write = (row: readonly unknown[]): string =>
@@ -234,9 +234,9 @@ describe("recoverable segments", () => {
     );
   });
 
-  it("are read from every key of a family by one function", () => {
+  it("are read from every key of a family by one function", async () => {
     const tags = fc.constantFrom("", ":", "a:", "bb:", "a:b:", "::", ":a", ":bb", ":a:b", "/", "a");
-    fc.assert(
+    await fc.assert(
       fc.property(sketches, tags, tags, ({ types, texts, one }, first, last) => {
         const retagged = [first, ...texts.slice(1, -1), last];
         const [own, other] = [texts, retagged].map((parts) => compoundOf(handlerOf(types), template(parts)));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   inferKeys,
   inferKeysOfRoles,
@@ -249,8 +249,8 @@ function byBruteForce(accesses: readonly Touched[]): readonly string[] {
 }
 
 describe("the search for policies", () => {
-  it("finds exactly the policies that the definition allows", () => {
-    fc.assert(
+  it("finds exactly the policies that the definition allows", async () => {
+    await fc.assert(
       fc.property(arbitraryRole, (found) => {
         const { groups } = inferKeys(
           found,
@@ -266,14 +266,14 @@ describe("the search for policies", () => {
     );
   });
 
-  it("routes activations that access a common cell by the same key", () => {
+  it("routes activations that access a common cell by the same key", async () => {
     const values = ["1", "2"];
     const messages = values.flatMap((a) => values.flatMap((b) => values.map((s) => ({ a, b, s }))));
     const valueOf = (term: Term, message: (typeof messages)[number]): string => {
       if (term.kind === "payload") return term.path[0] === "a" ? message.a : message.b;
       return term.kind === "sender" ? message.s : "k";
     };
-    fc.assert(
+    await fc.assert(
       fc.property(arbitraryRole, (found) => {
         const { groups } = inferKeys(
           found,
@@ -303,8 +303,8 @@ describe("the search for policies", () => {
     );
   });
 
-  it("explains every refused key by an access of the group", () => {
-    fc.assert(
+  it("explains every refused key by an access of the group", async () => {
+    await fc.assert(
       fc.property(arbitraryRole, (found) => {
         const { groups } = inferKeys(
           found,

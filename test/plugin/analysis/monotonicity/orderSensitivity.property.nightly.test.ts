@@ -1,5 +1,5 @@
 /** Runs accepted components to confirm that order and repetition do not affect them. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { readSource, roleOf } from "../../../support/protocolInMemory.ts";
@@ -42,14 +42,14 @@ function keyOf(term: Term): (one: Input) => unknown {
 }
 
 describe("inferOrderSensitivity", () => {
-  it("accepts only components whose output is independent of order and repetition", () => {
+  it("accepts only components whose output is independent of order and repetition", async () => {
     let accepted = 0;
     let seen = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(programs, { minLength: PROGRAMS, maxLength: PROGRAMS }),
-        fc.infiniteStream(fc.nat()),
-        (batch, seeds) => {
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        async (batch, seeds) => {
           const source = batch.map((program, i) => classOf(program, `Node${String(i)}`)).join("\n");
           const { protocol } = readSource(OTHER + source);
           for (const [i, program] of batch.entries()) {
@@ -64,7 +64,7 @@ describe("inferOrderSensitivity", () => {
               return parking === undefined ? undefined : { field: parking.field, key: keyOf(parking.key) };
             });
             const [seed] = seeds.take(1);
-            for (const [one, other] of fc.sample(runs(program), { seed: seed ?? 0, numRuns: 80 })) {
+            for (const [one, other] of await fc.sample(runs(program), { seed: seed ?? 0, numRuns: 80 })) {
               const [expected, actual] = [outputsOf(program, one, waits), outputsOf(program, other, waits)];
               if (JSON.stringify(expected) === JSON.stringify(actual)) continue;
               throw new Error(
@@ -82,7 +82,12 @@ describe("inferOrderSensitivity", () => {
           }
         },
       ),
-      { numRuns: RUNS, endOnFailure: true, includeErrorInReport: true },
+      {
+        numRuns: RUNS,
+        endOnFailure: true,
+        noDefaultPlugins: true,
+        plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+      },
     );
     expect(seen).toBeGreaterThanOrEqual(PROGRAMS * RUNS);
     expect(accepted).toBeGreaterThan(seen / 25);

@@ -1,5 +1,5 @@
-/** Recorded results of the engine, which check the models on a Node that lacks these members. */
-import { evaluateModels, hasNative, nativeOf, type Member } from "./natives.ts";
+/** Compares the models with the engine, and both with recorded results. */
+import { evaluateModels, nativeOf, type Member } from "./natives.ts";
 import { evaluate } from "./values.ts";
 
 const models = evaluateModels();
@@ -75,5 +75,5 @@ function outcomeOf(member: Member, operands: string): string {
 
 it.each(CASES)("the model of %s has the engine's outcome for %s", (name, operands, outcome) => {
   expect(outcomeOf(models[name] as Member, operands)).toBe(outcome);
-  if (hasNative(name)) expect(outcomeOf(nativeOf(name), operands)).toBe(outcome);
+  expect(outcomeOf(nativeOf(name), operands)).toBe(outcome);
 });

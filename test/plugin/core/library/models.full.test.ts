@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ts } from "ts-morph";
 import { SET_OPERATIONS } from "../../../../decorators/collections.ts";
 import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuationModels.ts";
@@ -8,7 +8,7 @@ import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
-import { evaluateModels, hasNative, nativeOf, rowsOf, type Member } from "./natives.ts";
+import { evaluateModels, nativeOf, rowsOf, type Member } from "./natives.ts";
 import { evaluate } from "./values.ts";
 
 const models = evaluateModels();
@@ -198,20 +198,17 @@ function observe(name: string, member: Member, [receiver, ...args]: readonly str
 }
 
 describe("the models", () => {
-  it.each(Object.entries(CALLS).filter(([name]) => hasNative(name)))(
-    "behave as %s does in V8",
-    (name, [required, ...operands]) => {
-      const meaning = MEANINGS[name];
-      const native = meaning === undefined ? nativeOf(name) : (evaluate(meaning) as Member);
-      fc.assert(
-        fc.property(fc.tuple(...operands), fc.integer({ min: required + 1, max: operands.length }), (texts, count) => {
-          const given = texts.slice(0, count);
-          expect(observe(name, models[name] as Member, given)).toBe(observe(name, native, given));
-        }),
-        { numRuns: byTier({ standard: 100, nightly: 3000 }) },
-      );
-    },
-  );
+  it.each(Object.entries(CALLS))("behave as %s does in V8", async (name, [required, ...operands]) => {
+    const meaning = MEANINGS[name];
+    const native = meaning === undefined ? nativeOf(name) : (evaluate(meaning) as Member);
+    await fc.assert(
+      fc.property(fc.tuple(...operands), fc.integer({ min: required + 1, max: operands.length }), (texts, count) => {
+        const given = texts.slice(0, count);
+        expect(observe(name, models[name] as Member, given)).toBe(observe(name, native, given));
+      }),
+      { numRuns: byTier({ standard: 100, nightly: 3000 }) },
+    );
+  });
 
   it("all have a test", () => {
     expect([...Object.keys(CALLS), ...INNER].sort()).toEqual(

@@ -4,7 +4,7 @@ import { MODELS } from "../../../../plugin/core/library/models.ts";
 import { NEST_ROWS } from "../../../../plugin/core/library/nestRows.ts";
 import { RIVEN_ROWS } from "../../../../plugin/core/library/riven.ts";
 import { ITERATOR_KEY, type Row } from "../../../../plugin/core/library/row.ts";
-import { mayBeMissing, ROWS } from "../../../../plugin/core/library/table.ts";
+import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { PRIMITIVES } from "../../../support/core/primitives.ts";
 
 export type Member = (this: unknown, ...args: unknown[]) => unknown;
@@ -27,14 +27,6 @@ export function valueAt(name: string, receiver?: unknown): unknown {
     value = Reflect.get(value as object, key, i === path.length - 1 ? (receiver ?? value) : value);
   }
   return value;
-}
-
-/** Tests whether this engine has a member. Only a member that the table expects to be missing may be. */
-export function hasNative(name: string): boolean {
-  if (!mayBeMissing(name)) return true;
-  return (
-    name.split(".").reduce<unknown>((owner, key) => Reflect.get(Object(owner) as object, key), globalThis) !== undefined
-  );
 }
 
 /** The rows whose names are no paths. */

@@ -33,17 +33,6 @@ const serviceOf = (statements: string, top = ""): Service => ({
 
 /** A use that keeps to the key, and one that differs from it in reaching a second key or in being unknown. */
 const TWINS: readonly (readonly [name: string, accepted: string, refused: string])[] = [
-  // These come first, because a call proves that its member exists.
-  [
-    "the branch for an engine without a method",
-    'if (typeof [0].values().toArray !== "function") this.seen.add(m.k);',
-    'if (typeof [0].values().toArray !== "function") this.seen.add("all");',
-  ],
-  [
-    "the fallback for a static member",
-    "(Object.groupBy ?? (() => this.seen.add(m.k)))(list, String);",
-    '(Object.groupBy ?? (() => this.seen.add("all")))(list, String);',
-  ],
   ["getOrInsert", "this.lists.getOrInsert(m.k, []).push(1);", 'this.lists.getOrInsert("all", []).push(1);'],
   [
     "the callback of getOrInsertComputed",

@@ -1,5 +1,5 @@
 import { transformSync } from "@swc/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isDeepStrictEqual } from "node:util";
 import { ASSERT_ROWS, INHERITED_BY_BUFFER, NODE_MODELS } from "../../../../plugin/core/library/nodeLibrary.ts";
 import { printGraph } from "../../../support/printGraph.ts";
@@ -26,7 +26,7 @@ describe("the models of assertions", () => {
   );
   const models = (create as Member)(isDeepStrictEqual) as Readonly<Record<string, Member>>;
 
-  it.each(ASSERT_ROWS.filter(([name]) => name.includes("#")))("throw when %s does in Node", (name) => {
+  it.each(ASSERT_ROWS.filter(([name]) => name.includes("#")))("throw when %s does in Node", async (name) => {
     const arity = name.endsWith("fail") ? 0 : /#(ok)?$/.test(name) ? 1 : 2;
     const value = fc.constantFrom(...VALUES.filter((text) => !/toString|create\(null/.test(text)));
     const pair = fc.oneof(
@@ -38,7 +38,7 @@ describe("the models of assertions", () => {
       const { name: kind, code: id } = Object(error) as Partial<NodeJS.ErrnoException>;
       return [kind, id];
     };
-    fc.assert(
+    await fc.assert(
       fc.property(pair, (operands) => {
         expect(describe(models[name] as Member, operands)).toEqual(describe(nativeOf(name), operands));
       }),
@@ -54,10 +54,10 @@ describe("the rows of hashes", () => {
     Verify: 'crypto.createVerify("sha256")',
   };
 
-  it.each(rowsOf("digest"))("describe %s as Node implements it", (name, { step, call }) => {
+  it.each(rowsOf("digest"))("describe %s as Node implements it", async (name, { step, call }) => {
     const self = RECEIVERS[name.split(".")[0] ?? ""] ?? "undefined";
     const finish = (hash: unknown): unknown => outcomeOf(() => (hash as { digest(): unknown }).digest()).result;
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (given) => {
         const [receiver, args] = [evaluate(self), given.map(evaluate)];
         const operands = [{ types: new Set(["Hash"]), isOpen: true }, args.map(operandOf)] as const;
@@ -80,24 +80,27 @@ describe("the rows of hashes", () => {
 });
 
 describe("the rows of buffers", () => {
-  it.each(rowsOf("rearrange").filter(([name]) => name.startsWith("Buffer.")))("know what %s changes", (name, row) => {
-    const examples: [string[]][] = [[["1", "0", "1"]], [["5n"]], [['"a"']], [['Buffer.from("ab")']]];
-    let returned = 0;
-    fc.assert(
-      fc.property(texts, (given) => {
-        const [receiver, args] = [Buffer.alloc(9, 7), given.map(evaluate)];
-        const others = row.into === true ? [receiver, ...args.slice(1)] : args;
-        const before = printGraph(others);
-        const { result, error } = outcomeOf(() => nativeOf(name).apply(receiver, args));
-        expect(printGraph(others)).toBe(before);
-        if (error !== undefined) return;
-        returned += 1;
-        expect(row.result === "receiver" ? result === receiver : typeof result === row.result).toBe(true);
-      }),
-      { examples, numRuns: examples.length + byTier({ standard: 10, nightly: 500 }) },
-    );
-    expect(returned).toBeGreaterThan(0);
-  });
+  it.each(rowsOf("rearrange").filter(([name]) => name.startsWith("Buffer.")))(
+    "know what %s changes",
+    async (name, row) => {
+      const examples: [string[]][] = [[["1", "0", "1"]], [["5n"]], [['"a"']], [['Buffer.from("ab")']]];
+      let returned = 0;
+      await fc.assert(
+        fc.property(texts, (given) => {
+          const [receiver, args] = [Buffer.alloc(9, 7), given.map(evaluate)];
+          const others = row.into === true ? [receiver, ...args.slice(1)] : args;
+          const before = printGraph(others);
+          const { result, error } = outcomeOf(() => nativeOf(name).apply(receiver, args));
+          expect(printGraph(others)).toBe(before);
+          if (error !== undefined) return;
+          returned += 1;
+          expect(row.result === "receiver" ? result === receiver : typeof result === row.result).toBe(true);
+        }),
+        { examples, numRuns: examples.length + byTier({ standard: 10, nightly: 500 }) },
+      );
+      expect(returned).toBeGreaterThan(0);
+    },
+  );
 
   it("inherit only what Buffer does not override", () => {
     expect(INHERITED_BY_BUFFER.filter((name) => Object.hasOwn(Buffer.prototype as object, name))).toEqual([]);

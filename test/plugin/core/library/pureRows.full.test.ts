@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { execFileSync } from "node:child_process";
 import type { CallOperand, PureRow } from "../../../../plugin/core/library/row.ts";
 import { findRow } from "../../../../plugin/core/library/table.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
-import { hasNative, nativeOf, rowsOf, valueAt } from "./natives.ts";
+import { nativeOf, rowsOf, valueAt } from "./natives.ts";
 import {
   ARRAYS,
   childrenOf,
@@ -86,12 +86,6 @@ function objectsIn(value: unknown): ReadonlySet<unknown> {
   return new Set([...found].filter((one) => Object(one) === one));
 }
 
-/** Node 24 fails an internal assertion, which ends the process, when it searches a buffer for a lone surrogate. */
-function abortsNode(name: string, [sought]: readonly unknown[]): boolean {
-  const isSearch = /^Buffer\.prototype\.(includes|indexOf|lastIndexOf)$/.test(name);
-  return process.version.startsWith("v24.") && isSearch && typeof sought === "string" && /\p{Cs}/u.test(sought);
-}
-
 /** Calls the member, and throws if it contradicts its row. */
 function check(name: string, row: PureRow, self: string, texts: readonly string[]): "total" | "returned" | "other" {
   const call = (receiver: unknown, args: unknown[]): unknown =>
@@ -99,7 +93,7 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
   const receiver = evaluate(self);
   const args = texts.map(evaluate);
   const operands = [operandOf(receiver), args.map(operandOf)] as const;
-  if (row.applies?.(...operands) === false || abortsNode(name, args)) return "other";
+  if (row.applies?.(...operands) === false) return "other";
   const each: CallOperand = { types: new Set(args.map(typeOf)) };
   const isTotal = row.total !== undefined && (row.total(...operands) || row.total(operands[0], undefined, each));
   const before = printGraph([receiver, args]);
@@ -121,10 +115,10 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
   return isTotal ? "total" : "returned";
 }
 
-const ROWS = rowsOf("pure").filter(([name]) => hasNative(name));
+const ROWS = rowsOf("pure");
 
 describe("the pure rows", () => {
-  it.each(ROWS)("describe %s as V8 implements it", (name, row) => {
+  it.each(ROWS)("describe %s as V8 implements it", async (name, row) => {
     const receivers = receiversOf(name);
     const outcomes = new Set<string>();
     // Random arguments seldom fit a narrow test, so every single argument and some fitting pairs come first.
@@ -139,7 +133,7 @@ describe("the pure rows", () => {
       { weight: 9, arbitrary: fc.constantFrom(...receivers) },
       { weight: row.getter === true ? 0 : 1, arbitrary: fc.constantFrom(...VALUES) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(self, args, (receiver, texts) => void outcomes.add(check(name, row, receiver, texts))),
       { examples, numRuns: examples.length + byTier({ standard: 40, nightly: 3000 }) },
     );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { knownMethods } from "../../../../decorators/collections.ts";
 import { findRow, ROWS } from "../../../../plugin/core/library/table.ts";
 import { nativeOf, rowsOf, valueAt, type Member } from "./natives.ts";
@@ -43,10 +43,10 @@ describe("the library table", () => {
 
   it.each(rowsOf("rearrange").filter(([name]) => !name.startsWith("Buffer.")))(
     "knows what %s does with elements",
-    (name, row) => {
+    async (name, row) => {
       const isBytes = name.startsWith("Uint8Array");
       const argument = fc.constantFrom("0", "1", "-1", "2", "undefined", "{}", "[1]");
-      fc.assert(
+      await fc.assert(
         fc.property(fc.nat(4), fc.array(argument, { maxLength: 4 }), (length, texts) => {
           const before: unknown[] = Array.from({ length }, (_, i) => (isBytes ? i : { i }));
           const receiver = isBytes ? Uint8Array.from(before as number[]) : [...before];

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ts } from "ts-morph";
 import { printReason } from "../../../../plugin/model/reason.ts";
 import { LIBRARY_FILE, type Instruction, type IrProgram } from "../../../../plugin/core/ir/ir.ts";
@@ -106,7 +106,7 @@ test("every module of the samples passes the verifier, and no protocol has an op
   expect(protocols.flatMap((path) => opaquesOf(desugar(path)))).toEqual([]);
 });
 
-test("half-typed code is desugared without an exception", () => {
+test("half-typed code is desugared without an exception", async () => {
   const sources = [...Object.values(BODIES).flat(), ...OPAQUE.map(([text]) => text)];
   const damaged = fc
     .tuple(fc.constantFrom(...sources), fc.nat(), fc.nat(12), fc.constantFrom(...sources), fc.nat(), fc.nat(12))
@@ -114,7 +114,7 @@ test("half-typed code is desugared without an exception", () => {
       const [cut, start] = [at % text.length, from % other.length];
       return text.slice(0, cut) + other.slice(start, start + inserted) + text.slice(cut + removed);
     });
-  const bodies = fc.sample(damaged, { numRuns: 500, seed: 1 });
+  const bodies = await fc.sample(damaged, { numRuns: 500, seed: 1 });
   const failures = desugarBodies(bodies, {}).flatMap((program, index) => {
     const problems = program.modules.flatMap(verify);
     return problems.length === 0 ? [] : [[bodies[index], problems[0]]];

@@ -62,7 +62,7 @@ async function runWithLoaderFor(isSeen: (file: string) => boolean, entry = "main
   };
   const outfile = join(root, "main.mjs");
   const banner = { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' };
-  const options = { bundle: true, format: "esm", platform: "node", target: "node20", keepNames: true } as const;
+  const options = { bundle: true, format: "esm", platform: "node", target: "node26", keepNames: true } as const;
   await build({ ...options, entryPoints: [join(root, entry)], outfile, banner, plugins: [loader] });
   return execFileSync(process.execPath, [outfile], { cwd: root, encoding: "utf8" });
 }
@@ -83,7 +83,7 @@ it("starts the role once each module is bound", async () => {
 it("starts the role if the loader sees its modules only as one bundle", async () => {
   const source = join(root, "main.ts");
   const external = ["riven", "riven/runtime", "#later"];
-  const options = { bundle: true, format: "esm", target: "node20", keepNames: true, tsconfigRaw: {} } as const;
+  const options = { bundle: true, format: "esm", target: "node26", keepNames: true, tsconfigRaw: {} } as const;
   await build({ ...options, entryPoints: [source], outfile: join(root, "joined.js"), external });
   expect(await runWithLoaderFor(() => true, "joined.js")).toBe("started\n");
 });

@@ -1,7 +1,7 @@
 // oxlint-disable typescript/await-thenable, typescript/use-unknown-in-catch-callback-variable, typescript/no-unnecessary-condition -- the tests misuse promises on purpose
 import { randomBytes, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { quorum, sink } from "../../../../decorators/index.ts";
 import { Inputs } from "../../../../runtime/host/scope/inputs.ts";
 import { partitionOf, type RoleRoutes } from "../../../../runtime/index.ts";
@@ -454,7 +454,7 @@ describe("state that a local holds across a suspension", () => {
     ["stored", {}],
     ["stored", { observer }],
     ["entries", { routes: volatile }],
-  ] as const)("in the field %s keeps its identity, and is rolled back and logged (%#)", (field, options) => {
+  ] as const)("in the field %s keeps its identity, and is rolled back and logged (%#)", async (field, options) => {
     const property = fc.property(
       fc.boolean(),
       fc.boolean(),
@@ -502,7 +502,7 @@ describe("state that a local holds across a suspension", () => {
         if (field === "stored") expect(contentOf(stage.restart())).toBe(expected);
       },
     );
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
   it("is reported to the observer by its path", () => {

@@ -1,5 +1,5 @@
 /** Compares the order of promise reactions with V8's, on generated programs that pass through the real loader. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { quorum } from "../../../../decorators/index.ts";
 import { Continuations } from "../../../../runtime/parts/async/continuations.ts";
 import { ASYNC_GLOBALS } from "../../../../runtime/parts/async/hostedTimers.ts";
@@ -104,9 +104,10 @@ function start(program: Program | undefined): readonly string[] {
 
 it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
   const numRuns = byTier({ standard: 300, nightly: 10_000 });
-  const texts = fc
-    .sample(fc.array(statements, { minLength: 2, maxLength: 4 }), { seed: SEED, numRuns })
-    .map(printProgram);
+  const texts = await fc.sample(fc.array(statements, { minLength: 2, maxLength: 4 }).map(printProgram), {
+    seed: SEED,
+    numRuns,
+  });
   const scope = new HostScope(machineInputs(), ASYNC_GLOBALS, () => fail());
   const host = new Continuations({
     scope,

@@ -1,5 +1,5 @@
 /** A timer that is refreshed after it has fired knows an entry without a view, and other continuations may know its view. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fault } from "../../../support/fault.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
@@ -8,7 +8,7 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant("ring"), at: fc.nat(3), wakes: fc.boolean(), waits: fc.boolean() }),
 );
 
-it.each([true, false])("keeps the identity and the changes of an entry (volatile: %s)", (isVolatile) => {
+it.each([true, false])("keeps the identity and the changes of an entry (volatile: %s)", async (isVolatile) => {
   const property = fc.property(fc.array(step, { maxLength: 25, size: "max" }), (steps) => {
     const stage = new Stage({ isVolatile });
     const find = (node: Actor): Entry => node.stored.get("a") as Entry;
@@ -57,5 +57,5 @@ it.each([true, false])("keeps the identity and the changes of an entry (volatile
     expect([strangers, stage.stops, stage.read(find)]).toEqual([0, [], entry]);
     if (!isVolatile) expect(stage.restart().read(find)).toEqual(entry);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });

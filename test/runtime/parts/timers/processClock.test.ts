@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProcessClock } from "../../../../runtime/parts/timers/processClock.ts";
 import { setLongInterval } from "../../../../runtime/host/longInterval.ts";
 
@@ -90,8 +90,8 @@ describe("timers of a busy instance", () => {
     milliseconds: fc.constantFrom(0, 1, 5, 20, 21),
   });
 
-  it("fire once at their deadlines, as individual timeouts would", () => {
-    fc.assert(
+  it("fire once at their deadlines, as individual timeouts would", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const fired: string[] = [];
         const due = new Map<string, number>();

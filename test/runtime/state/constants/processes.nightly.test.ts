@@ -54,7 +54,7 @@ beforeAll(() => {
   writeFiles(folder, FILES);
   node("tools/cli/riven.ts", "build", join(folder, "p"));
   const files = { entryPoints: [join(folder, "app.mts")], outfile: join(folder, "bundle.mjs") };
-  buildSync({ ...files, bundle: true, external: ["riven"], format: "esm", target: "node20", keepNames: true });
+  buildSync({ ...files, bundle: true, external: ["riven"], format: "esm", target: "node26", keepNames: true });
 });
 
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deploy } from "../../../../runtime/system/deploy.ts";
 import { printInstance } from "../../../../runtime/wire/address.ts";
 import { NodeClock, type ClockReading } from "../../../../runtime/tcp/cluster/nodeClock.ts";
@@ -24,10 +24,10 @@ function siblings(skews: Record<Name, number>, volatile: readonly string[] = NAM
   return { ...clocks, skews, tell, beat, wait: (milliseconds: number) => (time += milliseconds) };
 }
 
-it("never goes back along a chain of messages, whatever the skews and delays", () => {
+it("never goes back along a chain of messages, whatever the skews and delays", async () => {
   const [skew, name] = [fc.integer({ min: -DAY, max: DAY }), fc.constantFrom(...NAMES)];
   const steps = fc.array(fc.tuple(name, fc.nat(), fc.nat(5000)), { size: "medium" });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ a: skew, b: skew, c: skew }), steps, (skews, all) => {
       const node = siblings(skews);
       for (const one of NAMES) node[one].start((node.wait(83), 1));

@@ -149,7 +149,8 @@ describe("a certificate", () => {
     const wire = connect(address);
     const outgoing = new PassThrough();
     const { context } = new Credentials(certs("operator"), cluster.file.name);
-    const socket = Duplex.from({ readable: wire, writable: outgoing });
+    // Node documents a pair of streams, but its types lack it.
+    const socket = Duplex.from({ readable: wire, writable: outgoing } as unknown as Duplex);
     const peer = connectTls({ socket, secureContext: context, checkServerIdentity: () => undefined });
     await once(outgoing, "readable");
     wire.write(outgoing.read() as Buffer);

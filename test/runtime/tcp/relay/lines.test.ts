@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { type Line, LineReader } from "../../../../runtime/tcp/relay/lineReader.ts";
@@ -27,7 +27,7 @@ describe("tagged JSON", () => {
     expect(encodePayload(fromTaggedJson(json))).toEqual(encodePayload(payload));
   });
 
-  it("round-trips every payload", () => {
+  it("round-trips every payload", async () => {
     const key = fc.oneof(fc.string(), fc.integer(), fc.bigInt(), fc.boolean());
     const { payload } = fc.letrec((tie) => ({
       payload: fc.oneof(
@@ -47,7 +47,7 @@ describe("tagged JSON", () => {
         }),
       ),
     }));
-    fc.assert(
+    await fc.assert(
       fc.property(payload, (value) => {
         const decoded = decodePayload(encodePayload(value));
         expect(encodePayload(throughJson(decoded))).toEqual(encodePayload(decoded));
@@ -72,9 +72,9 @@ describe("tagged JSON", () => {
 });
 
 describe("LineReader", () => {
-  it("yields the same lines for any chunking", () => {
+  it("yields the same lines for any chunking", async () => {
     const line = fc.string({ unit: "grapheme", maxLength: 12 }).map((text) => text.replaceAll("\n", ""));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), fc.integer({ min: 1, max: 7 }), (lines, step) => {
         const read: Line[] = [];
         const reader = new LineReader(1000, (text) => read.push(text));

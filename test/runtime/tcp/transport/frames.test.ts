@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FrameError } from "../../../../runtime/batches/batchFormat.ts";
 import { frameOf, FrameReader } from "../../../../runtime/tcp/transport/frames.ts";
 
@@ -15,10 +15,10 @@ function cut(bytes: Buffer, sizes: readonly number[]): Buffer[] {
 }
 
 describe("frames", () => {
-  it("round-trip however the stream is chunked", () => {
+  it("round-trip however the stream is chunked", async () => {
     const bodies = fc.array(fc.uint8Array({ maxLength: 100 }), { maxLength: 20 });
     const sizes = fc.array(fc.integer({ min: 1, max: 40 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, sizes, (written, chunkSizes) => {
         const read: Uint8Array[] = [];
         const reader = new FrameReader(1024, ({ bytes }, start, end) => void read.push(bytes.subarray(start, end)));

@@ -1,6 +1,6 @@
 /** The fuzzer of the links. A peer completes its handshake, and then sends a damaged batch to a process with hosts. */
 import { once } from "node:events";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BATCH_HEADER_BYTES, LENGTH_BYTES } from "../../../../runtime/batches/batchFormat.ts";
 import { BatchWriter } from "../../../../runtime/batches/batchWriter.ts";
 import { numberingOf } from "../../../../runtime/batches/numbering.ts";
@@ -125,7 +125,7 @@ describe.each([
   });
 
   it("closes the connection if it is truncated", async () => {
-    const property = fc.asyncProperty(fc.nat({ max: valid.length - 1 }), async (length) => {
+    const property = fc.property(fc.nat({ max: valid.length - 1 }), async (length) => {
       expect((await offer(valid.subarray(0, length))).isRefused).toBe(true);
     });
     await fc.assert(property, { numRuns: byTier({ standard: 25, nightly: 500 }) });
@@ -135,7 +135,7 @@ describe.each([
     const own = select(deployment, peer).map(printLogical);
     // Small values are the numbers of other handlers, nodes and instances.
     const change = fc.tuple(fc.nat({ max: valid.length - 1 }), fc.oneof(fc.nat({ max: 12 }), fc.nat({ max: 255 })));
-    const property = fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 3 }), async (changes) => {
+    const property = fc.property(fc.array(change, { minLength: 1, maxLength: 3 }), async (changes) => {
       const body = Buffer.from(valid);
       for (const [position, byte] of changes) body[position] = byte;
       const { read, isRefused } = await offer(body);

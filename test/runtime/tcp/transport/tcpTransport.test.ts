@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { contractOf, WIRE_VERSION, type Contract } from "../../../../runtime/tcp/cluster/contract.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { deploy } from "../../../../runtime/system/deploy.ts";
 import { printInstance } from "../../../../runtime/wire/address.ts";
 import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
@@ -148,7 +148,7 @@ describe("a link", () => {
       maxLength: 3,
     });
     let sent = 0;
-    const property = fc.asyncProperty(cuts, async (planned) => {
+    const property = fc.property(cuts, async (planned) => {
       for (const { after, silently } of planned) {
         const { connections } = proxy;
         proxy.cutAfter(after, silently);

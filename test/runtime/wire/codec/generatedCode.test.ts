@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Schema } from "../../../../decorators/schema.ts";
 import { createValidator } from "../../../../runtime/schema/findMismatch.ts";
 import { typeChecksOf } from "../../../../runtime/schema/typeChecksOf.ts";
@@ -76,7 +76,11 @@ function vary(original: unknown, choices: Iterator<number>, others: Iterator<unk
 /** Values that resemble the first. */
 function families(first: fc.Arbitrary<unknown>): fc.Arbitrary<readonly unknown[]> {
   return fc
-    .tuple(first, fc.infiniteStream(fc.noBias(fc.nat())), fc.infiniteStream(value))
+    .tuple(
+      first,
+      fc.iterator(fc.noBias(fc.nat()), { minLength: Infinity }),
+      fc.iterator(value, { minLength: Infinity }),
+    )
     .map(([original, choices, others]) => [
       original,
       ...Array.from({ length: 11 }, () => vary(original, choices, others)),
@@ -132,8 +136,8 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
 const sampleCount = fc.constantFrom(1, 1, 3, 12);
 
 describe("generated code agrees with the general routine", () => {
-  it("on the bytes of any value", () => {
-    fc.assert(
+  it("on the bytes of any value", async () => {
+    await fc.assert(
       fc.property(families(value), sampleCount, fc.constantFrom("repeats", undefined), (family, count, task) => {
         const write = writerOf(layoutOf(family.slice(0, count)), NO_CHECKS, task);
         const payloads = family.flatMap((payload) => [payload, payload]);
@@ -145,8 +149,8 @@ describe("generated code agrees with the general routine", () => {
     );
   });
 
-  it("on the payload that an outline stands for", () => {
-    fc.assert(
+  it("on the payload that an outline stands for", async () => {
+    await fc.assert(
       fc.property(families(value), sampleCount, (family, count) => {
         const write = writerOf(layoutOf(family.slice(0, count)), NO_CHECKS, "outline");
         for (const payload of family) {
@@ -160,9 +164,9 @@ describe("generated code agrees with the general routine", () => {
     );
   });
 
-  it("on the value or the error of any bytes, whatever follows them", () => {
+  it("on the value or the error of any bytes, whatever follows them", async () => {
     const damage = fc.record({ at: fc.noBias(fc.nat()), byte: fc.nat(255), length: fc.noBias(fc.nat()) });
-    fc.assert(
+    await fc.assert(
       fc.property(families(value), sampleCount, fc.array(damage, { minLength: 4 }), (family, count, damages) => {
         const read = readerOf(layoutOf(family.slice(0, count)), NO_CHECKS);
         const cases = family.flatMap((payload): Encoded[] => {
@@ -307,12 +311,12 @@ describe("the generated checks of a type", () => {
     });
   }
 
-  it("pass only payloads that the validator accepts", () => {
+  it("pass only payloads that the validator accepts", async () => {
     const counts = { proven: 0, invalid: 0 };
     const typed = schema.chain((type) =>
       fc.tuple(fc.constant(type), families(valuesOf(type)), families(valuesOf(type))),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(typed, sampleCount, fc.boolean(), ([type, family, others], count, isClosed) => {
         const payloads = [...family, ...others];
         const validate = createValidator(type, DEFINITIONS, isClosed ? "message" : "open");

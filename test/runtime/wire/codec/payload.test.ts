@@ -1,5 +1,5 @@
 import { decode as decodeCbor } from "cbor-x";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ValuePath } from "../../../../decorators/schema.ts";
 import { encodedOf } from "../../../../runtime/wire/codec/block.ts";
 import { MessageCodec } from "../../../../runtime/wire/codec/messageCodec.ts";
@@ -70,8 +70,8 @@ function roundTrip(value: unknown): unknown {
 }
 
 describe("payloads", () => {
-  it("round-trip", () => {
-    fc.assert(
+  it("round-trip", async () => {
+    await fc.assert(
       fc.property(plainData, (value) => {
         expect(canonical(roundTrip(value))).toStrictEqual(canonical(value));
       }),
@@ -79,8 +79,8 @@ describe("payloads", () => {
     );
   });
 
-  it("are not overwritten by later payloads", () => {
-    fc.assert(
+  it("are not overwritten by later payloads", async () => {
+    await fc.assert(
       fc.property(fc.array(plainData, { maxLength: 20 }), (values) => {
         const encoded = values.map((value) => encodePayload(value));
         expect(encoded.map((bytes) => canonical(decodePayload(bytes)))).toStrictEqual(values.map(canonical));
@@ -287,8 +287,8 @@ describe("malformed bytes", () => {
     expect(() => decodePayload(Uint8Array.from(bytes))).toThrow(PayloadError);
   });
 
-  it("either decode or throw a PayloadError", () => {
-    fc.assert(
+  it("either decode or throw a PayloadError", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           decodePayload(bytes);
@@ -364,8 +364,8 @@ describe("instances", () => {
     expect(decodePayload(encodePayload({ ballot: new Ballot() }))).toStrictEqual({ ballot: { id: "v", round: 2 } });
   });
 
-  it("of Date keep every millisecond, and cannot be changed by the receiver", () => {
-    fc.assert(
+  it("of Date keep every millisecond, and cannot be changed by the receiver", async () => {
+    await fc.assert(
       fc.property(fc.date({ noInvalidDate: true }), (date) => {
         const received = decodePayload(encodePayload(date)) as Date;
         expect(received.getTime()).toBe(date.getTime());

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { hashKey, partitionOf } from "../../../../runtime/wire/routing/partitionOf.ts";
 import type { KeyValue } from "../../../../runtime/wire/routing/routingTable.ts";
 
@@ -76,8 +76,8 @@ describe("the routing hash", () => {
     expect([hashKey(negative), hashKey([negative])]).toEqual([hashKey(Number.NaN), hashKey([Number.NaN])]);
   });
 
-  it("returns a valid partition deterministically", () => {
-    fc.assert(
+  it("returns a valid partition deterministically", async () => {
+    await fc.assert(
       fc.property(key, fc.integer({ min: 1, max: 64 }), (value, partitions) => {
         const partition = partitionOf(value, partitions);
         expect(Number.isInteger(partition) && partition >= 0 && partition < partitions).toBe(true);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { readJournal } from "../../../../runtime/parts/durable/durability/readJournal.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { deployLibrary, quickFiles, read, store, type Content } from "./library.ts";
@@ -45,7 +45,7 @@ describe("repartitioning", () => {
     let runs = 0;
     const partitions = fc.integer({ min: 1, max: 9 });
     await fc.assert(
-      fc.asyncProperty(content, partitions, partitions, async (before, first, second) => {
+      fc.property(content, partitions, partitions, async (before, first, second) => {
         const data = join(folder, String(++runs));
         store(data, before);
         await move(data, first);

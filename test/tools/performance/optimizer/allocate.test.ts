@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { partitionOf } from "../../../../runtime/index.ts";
 import {
   allocate,
@@ -50,14 +50,14 @@ function everyChoice(own: readonly RoleOption[], most: number): readonly Choice[
   );
 }
 
-it("is as fast as an exhaustive search, with the fewest machines of all plans that are", () => {
+it("is as fast as an exhaustive search, with the fewest machines of all plans that are", async () => {
   const component = fc.tuple(fc.integer({ min: 1, max: 60 }), fc.boolean(), fc.constantFrom(0, 0, 0.1, 0.4));
   const role = fc.tuple(
     fc.integer({ min: 1, max: 3 }),
     component,
     fc.array(fc.tuple(component, component), { maxLength: 2 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(role, role, fc.integer({ min: 6, max: 11 }), (a, b, budget) => {
       const options = [a, b].map(([nodes, whole, splits], r) =>
         [[whole], ...splits].map((components) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
 import { skipChecksums } from "../../../support/runtimeMutants.ts";
 
@@ -55,8 +55,8 @@ it("recovers from the last surviving snapshot", () => {
   expect(content(storage)).toEqual([2, 3]);
 });
 
-it("retains all stable records and a prefix of the others in a crash", () => {
-  fc.assert(
+it("retains all stable records and a prefix of the others in a crash", async () => {
+  await fc.assert(
     fc.property(fc.nat({ max: 8 }), fc.nat({ max: 8 }), fc.nat({ max: 12 }), (length, stable, survivors) => {
       const storage = new SimulatedStorage("owner");
       for (let n = 0; n < length; n++) storage.append(record(n));
@@ -93,8 +93,8 @@ const torn = fc.record({
   tail: fc.constantFrom(...TAILS),
 });
 
-it("recovers exactly the intact records after a tear at any byte", () => {
-  fc.assert(
+it("recovers exactly the intact records after a tear at any byte", async () => {
+  await fc.assert(
     fc.property(torn, ({ entries, stable, survivors, offset, tail }) => {
       const storage = new SimulatedStorage("owner");
       storage.snapshot(record(0)); // Every process begins with a snapshot.

@@ -1,5 +1,5 @@
 /** Tests the properties that all schedulers share. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   laggingScheduler,
   randomScheduler,
@@ -39,8 +39,8 @@ describe.each([
   ["random", randomScheduler],
   ["lagging", laggingScheduler],
 ])("%s", (_name, create) => {
-  it("chooses in range, and deterministically for a seed", () => {
-    fc.assert(
+  it("chooses in range, and deterministically for a seed", async () => {
+    await fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
         const chosen = answers(create(seed), queries);
         chosen.forEach((choice, index) => {
@@ -53,8 +53,8 @@ describe.each([
     );
   });
 
-  it("uses a separate stream for each concern", () => {
-    fc.assert(
+  it("uses a separate stream for each concern", async () => {
+    await fc.assert(
       fc.property(fc.nat(), QUERIES, fc.constantFrom(...CONCERNS), (seed, queries, concern) => {
         // Event choices are excluded, because they may draw from the network's stream.
         const isSelected = (query: Query): boolean => !isEvents(query) && query.concern === concern;
@@ -66,8 +66,8 @@ describe.each([
     );
   });
 
-  it("makes the same workload and fault choices regardless of the events", () => {
-    fc.assert(
+  it("makes the same workload and fault choices regardless of the events", async () => {
+    await fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
         for (const concern of ["workload", "faults", "batches"] as const) {
           const isSelected = (query: Query): boolean => !isEvents(query) && query.concern === concern;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   appendOnlyList,
   checkLinearizability,
@@ -87,8 +87,8 @@ const workloads: Readonly<Record<string, AnyWorkload>> = {
 const runs = Number(process.env["FAST_CHECK_RUNS"] ?? 400);
 
 describe.each(Object.entries(workloads))("%s", (_name, { model, inputs, outputs }) => {
-  test("accepts generated histories, and agrees with brute force on corrupted ones", () => {
-    fc.assert(
+  test("accepts generated histories, and agrees with brute force on corrupted ones", async () => {
+    await fc.assert(
       fc.property(histories({ model, inputs, outputs }, 7), ({ operations, isRight }) => {
         const expected = hasLinearization(operations, model);
         expect(expected || !isRight).toBe(true);

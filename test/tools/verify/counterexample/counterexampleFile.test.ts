@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   parseCounterexampleFile,
   printCounterexampleFile,
@@ -24,8 +24,8 @@ const someFile: fc.Arbitrary<CounterexampleFile> = fc.record({
   }),
 });
 
-test("parses every file that it prints", () => {
-  fc.assert(
+test("parses every file that it prints", async () => {
+  await fc.assert(
     fc.property(someFile, (file) => {
       expect(parseCounterexampleFile(printCounterexampleFile(file))).toEqual(file);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { shrinkChoices, type Trial } from "../../../../tools/verify/counterexample/shrinkChoices.ts";
 import type { Choices, Concern } from "../../../../tools/simulator/index.ts";
 
@@ -41,8 +41,8 @@ const failing = fc
   .tuple(someChoices, fc.array(someBug, { minLength: 1, maxLength: 3 }))
   .filter(([choices, bugs]) => bugs.every((bug) => has(bug, choices)));
 
-test("returns a failing run that is no longer, and never tries a negative choice", () => {
-  fc.assert(
+test("returns a failing run that is no longer, and never tries a negative choice", async () => {
+  await fc.assert(
     fc.property(failing, ([choices, bugs]) => {
       const tried: string[] = [JSON.stringify(choices)];
       const { smallest, tried: count } = shrinkChoices(trialOf(choices), {
@@ -61,8 +61,8 @@ test("returns a failing run that is no longer, and never tries a negative choice
   );
 });
 
-test("is idempotent", () => {
-  fc.assert(
+test("is idempotent", async () => {
+  await fc.assert(
     fc.property(failing, ([choices, bugs]) => {
       const options = {
         budget: 100_000,

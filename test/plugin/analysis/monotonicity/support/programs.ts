@@ -1,5 +1,5 @@
 /** Generates idiomatic handler bodies with joins, thresholds and marks, both correct and subtly wrong. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 export interface Program {
   /** The body of each handler, which is also valid JavaScript. */

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Coordinator } from "../../../../../runtime/parts/coordination/barriers/coordinator.ts";
 
 describe("a coordinator", () => {
-  it("decides every input once, in order, after all partitions have voted", () => {
-    fc.assert(
+  it("decides every input once, in order, after all partitions have voted", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.nat({ max: 20 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ApplicationClient } from "../../../../../runtime/client/client.ts";
 import { NotSent } from "../../../../../runtime/client/notSent.ts";
 import type { Client } from "../../../../../runtime/client/clientTypes.ts";
@@ -149,7 +149,7 @@ it("is tested on every kind of route", () => {
 describe("a client with many calls in flight", () => {
   it("gets the results of the original, whichever links are slow", async () => {
     await fc.assert(
-      fc.asyncProperty(scripts, fc.infiniteStream(fc.nat(11)), async (script, choices) => {
+      fc.property(scripts, fc.iterator(fc.nat(11), { minLength: Infinity }), async (script, choices) => {
         const links = new Links();
         const results = links.call([...script, ...gets]);
         await links.run(() => choices.next().value as number);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../../runtime/wire/codec/payloadEncoder.ts";
 import { FragmentIntake } from "../../../../../runtime/parts/coordination/barriers/fragmentIntake.ts";
@@ -46,8 +46,8 @@ function intakeOf(lines: string[]): { readonly cluster: Cluster; readonly intake
 }
 
 describe("fragments", () => {
-  it("complete each message once, despite reordering and duplication", () => {
-    fc.assert(
+  it("complete each message once, despite reordering and duplication", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 4 }),
         fc.integer({ min: 1, max: 5 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Cluster, type Answer } from "./cluster.ts";
 
 type Step =
@@ -88,8 +88,8 @@ function expectNoStepBack({ answers, seenEpochs }: Cluster): void {
 }
 
 describe("a component whose partitions are coordinated", () => {
-  it("behaves like one sequential node under any delivery order", () => {
-    fc.assert(
+  it("behaves like one sequential node under any delivery order", async () => {
+    await fc.assert(
       fc.property(stepsOf(), fc.integer({ min: 1, max: 4 }), (steps, partitions) => {
         const cluster = new Cluster({ partitions });
         perform(cluster, steps);
@@ -112,8 +112,8 @@ describe("a component whose partitions are coordinated", () => {
     );
   });
 
-  it("converges after every crash, and loses no acknowledged write", () => {
-    fc.assert(
+  it("converges after every crash, and loses no acknowledged write", async () => {
+    await fc.assert(
       fc.property(
         stepsOf({ arbitrary: sync, weight: 6 }, { arbitrary: crash, weight: 1 }),
         fc.integer({ min: 2, max: 3 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { exceeds } from "../../../../../runtime/parts/coordination/channels/bound.ts";
 import { copyBound } from "../../../../../runtime/wire/routing/copyBound.ts";
 
@@ -9,9 +9,9 @@ function larger(one: readonly number[], other: readonly number[]): boolean {
 }
 
 describe("bounds", () => {
-  it("are compared lexicographically", () => {
+  it("are compared lexicographically", async () => {
     const tuple = fc.array(fc.integer({ min: 0, max: 3 }), { minLength: 3, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(tuple, tuple, (one, other) => {
         expect(exceeds(one, other)).toBe(larger(one, other));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ChannelOutput } from "../../../../../runtime/parts/coordination/channels/channelOutput.ts";
 import {
   ChannelReports,
@@ -109,7 +109,7 @@ const event = fc.record({
 });
 
 /** Checks a property after each event of many runs, and when the node has settled. */
-function always(check: (node: Node) => void, atTheEnd: (node: Node) => void = check): void {
+async function always(check: (node: Node) => void, atTheEnd: (node: Node) => void = check): Promise<void> {
   const property = fc.property(fc.array(event, { maxLength: 60, size: "max" }), (events) => {
     const node = new Node();
     for (const { kind, to: number, sendings } of events) {
@@ -123,7 +123,7 @@ function always(check: (node: Node) => void, atTheEnd: (node: Node) => void = ch
     node.settle();
     atTheEnd(node);
   });
-  fc.assert(property, { numRuns: 60, seed: 1 });
+  await fc.assert(property, { numRuns: 60, seed: 1 });
 }
 
 /** Equal messages are told apart by their place among all that were sent. */
@@ -133,15 +133,15 @@ function placesOf({ batches }: Node, messages: readonly Message[]): readonly num
 }
 
 describe("under any schedule", () => {
-  it("forwards on acknowledged channels leave at once, in their order", () => {
-    always((node) => {
+  it("forwards on acknowledged channels leave at once, in their order", async () => {
+    await always((node) => {
       const sent = node.batches.flat().filter(isAcknowledged);
       expect(placesOf(node, node.left.filter(isAcknowledged))).toEqual(placesOf(node, sent));
     });
   });
 
-  it("other output leaves in its order, exactly when those of its own and earlier batches are reported", () => {
-    always((node) => {
+  it("other output leaves in its order, exactly when those of its own and earlier batches are reported", async () => {
+    await always((node) => {
       const isOwed = (message: Message): boolean => isAcknowledged(message) && !node.reported.includes(message);
       const firstHeld = node.batches.findIndex((batch) => batch.some(isOwed));
       const free = node.batches.slice(0, firstHeld < 0 ? Infinity : firstHeld).flat();
@@ -150,8 +150,8 @@ describe("under any schedule", () => {
     });
   });
 
-  it("each forward is acknowledged once, after it is applied, and nothing stays behind", () => {
-    always(
+  it("each forward is acknowledged once, after it is applied, and nothing stays behind", async () => {
+    await always(
       (node) => expect(placesOf(node, node.acknowledged)).toEqual(placesOf(node, node.reported)),
       ({ batches, left, acknowledged, output }) => {
         const forwards = batches.flat().filter(({ stream }) => stream !== undefined);
@@ -160,8 +160,8 @@ describe("under any schedule", () => {
     );
   });
 
-  it("a bound is covered exactly when it does not exceed one that is reported", () => {
-    always(({ output, reported }) => {
+  it("a bound is covered exactly when it does not exceed one that is reported", async () => {
+    await always(({ output, reported }) => {
       for (const number of RECEIVERS) {
         const own = reported.filter(({ destination }) => destination.number === number);
         const highest = Math.max(-1, ...own.map(({ bound = -1 }) => Number(bound)));

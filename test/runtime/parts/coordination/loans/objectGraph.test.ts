@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { applyChanges, Copy, pack, type Graph } from "../../../../../runtime/parts/coordination/loans/objectGraph.ts";
 import { createMembrane } from "../../../../support/observedHost.ts";
 import { copyPayload } from "../../../../../runtime/wire/codec/messageCodec.ts";
@@ -41,10 +41,10 @@ const WRITES: readonly ((state: State, n: number) => unknown)[] = [
   ({ date }, n) => date.setTime(n),
 ];
 
-it("gives the state the values, orders and aliases that the same writes give it directly", () => {
+it("gives the state the values, orders and aliases that the same writes give it directly", async () => {
   const writes = fc.array(fc.tuple(fc.constantFrom(...WRITES), fc.nat(3)), { maxLength: 8 });
   const print = (state: unknown): unknown => [inspect(state, { depth: null }), pack(state as object, NAMES)];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(writes, { maxLength: 3 }), (loans) => {
       const [direct, instance] = [createState(), { state: createState() }];
       const membrane = createMembrane(instance, { tracksAll: true });

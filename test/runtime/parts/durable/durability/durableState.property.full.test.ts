@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { DurableState } from "../../../../../runtime/parts/durable/durability/durableState.ts";
 import { createMembrane } from "../../../../../runtime/parts/membrane/createMembrane.ts";
 import type { StateMembrane } from "../../../../../runtime/state/membrane.ts";
@@ -41,8 +41,8 @@ describe.each<readonly [string, readonly Field[]]>([
   ["all fields are durable", FIELDS],
   ["some fields are durable", ["map", "list", "count"]],
 ])("the log, when %s,", (_name, durable) => {
-  it("restores the same state after any activations, failures, snapshots and crashes", () => {
-    fc.assert(
+  it("restores the same state after any activations, failures, snapshots and crashes", async () => {
+    await fc.assert(
       fc.property(
         activations,
         fc.array(fc.constantFrom("continue", "snapshot", "crash"), { maxLength: 6 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { GrowMap, GrowSet, type Journal } from "riven";
 import { journalEntriesOf } from "../../../../../runtime/parts/durable/durability/durableRecord.ts";
 import { decodePayload } from "../../../../../runtime/wire/codec/payloadDecoder.ts";
@@ -69,11 +69,13 @@ const range = (length: number): readonly number[] => Array.from({ length }, (_, 
 it.each<readonly [string, (keyof Sample)[]]>([
   ["all", ["count", "map", "set", "list", "record", "bytes"]],
   ["some", ["map", "list"]],
-])("recovers from a crash after any record, while %s fields are written during snapshots", (_, names) => {
-  const events = fc.infiniteStream(fc.constantFrom("none", "none", "sync", "sync", "sync", "begin", "begin", "crash"));
+])("recovers from a crash after any record, while %s fields are written during snapshots", async (_, names) => {
+  const events = fc.iterator(fc.constantFrom("none", "none", "sync", "sync", "sync", "begin", "begin", "crash"), {
+    minLength: Infinity,
+  });
   const history = fc.array(activations, { minLength: 8, maxLength: 12 });
   let completed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(history, events, fc.constantFrom(1, 12, 40), fc.nat(12), (all, next, pieceBytes, most) => {
       let [node, plain] = [open(new Sample(), new MemoryLog(), pieceBytes, names), new Sample()];
       const { entries } = node.log;
@@ -99,12 +101,14 @@ it.each<readonly [string, (keyof Sample)[]]>([
   expect(completed).toBeGreaterThan(100);
 });
 
-it("recovers from a crash after any record, when turns have many activations and overlap snapshots", () => {
+it("recovers from a crash after any record, when turns have many activations and overlap snapshots", async () => {
   const names: (keyof Sample)[] = ["count", "map", "set", "list", "record", "bytes"];
-  const events = fc.infiniteStream(fc.constantFrom("none", "none", "none", "none", "end", "sync", "sync", "begin"));
+  const events = fc.iterator(fc.constantFrom("none", "none", "none", "none", "end", "sync", "sync", "begin"), {
+    minLength: Infinity,
+  });
   const history = fc.array(activations, { minLength: 8, maxLength: 12 });
   let [shared, completed] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(history, events, fc.constantFrom(40, 400), (all, next, pieceBytes) => {
       const [node, plain] = [open(new Sample(), new MemoryLog(), pieceBytes, names), new Sample()];
       const { entries } = node.log;
@@ -146,9 +150,11 @@ const EDITS: readonly ((state: Large, n: number, name: string) => unknown)[] = [
   ({ list }, n) => (n % 2 === 0 ? list.push({ n }) : list.pop()),
 ];
 
-it("writes large containers in bounded pieces, and keeps their order and aliases under concurrent writes", () => {
-  const edits = fc.infiniteStream(fc.noBias(fc.tuple(fc.constantFrom(...EDITS), fc.nat(700), fc.nat(5))));
-  fc.assert(
+it("writes large containers in bounded pieces, and keeps their order and aliases under concurrent writes", async () => {
+  const edits = fc.iterator(fc.noBias(fc.tuple(fc.constantFrom(...EDITS), fc.nat(700), fc.nat(5))), {
+    minLength: Infinity,
+  });
+  await fc.assert(
     fc.property(edits, (stream) => {
       let node = open(new Large());
       const plain = new Large();

@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FileLog, type FileLogOptions } from "../../../../../runtime/parts/durable/storage/fileLog.ts";
 
 const folders: string[] = [];
@@ -366,7 +366,7 @@ describe("after a crash at any byte", () => {
 
   it("recovery returns every synced record and a prefix of the others, and the log accepts more", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         withoutSnapshots,
         fc.nat(),
         fc.constantFrom<number | undefined>(undefined, 0, 0xa5),
@@ -397,7 +397,7 @@ describe("after a crash at any byte", () => {
 
   it("recovery ignores a torn snapshot", async () => {
     await fc.assert(
-      fc.asyncProperty(withoutSnapshots, fc.nat(), async (one, tear) => {
+      fc.property(withoutSnapshots, fc.nat(), async (one, tear) => {
         const { directory, all } = await play(one);
         const log = open(directory);
         log.recover();
@@ -423,35 +423,29 @@ describe("after a crash at any byte", () => {
 describe("after any byte is corrupted", () => {
   it("recovery throws, or returns unaltered records and loses at most the last batch", async () => {
     await fc.assert(
-      fc.asyncProperty(
-        history,
-        fc.nat(),
-        fc.nat(),
-        fc.integer({ min: 1, max: 255 }),
-        async (one, file, position, flip) => {
-          const { directory, all, last, crash } = await play(one);
-          if (!one.keepEarlier && !one.batches.at(-1)?.some(({ snapshot }) => snapshot)) crash();
-          const files = [...sizes(directory).keys()].sort();
-          const path = join(directory, files[file % files.length] ?? "");
-          const content = readFileSync(path);
-          const at = position % content.length;
-          content[at] = (content[at] ?? 0) ^ flip;
-          writeFileSync(path, content);
-          let records: readonly Uint8Array[];
-          try {
-            const log = open(directory);
-            records = [...log.recover()];
-            await log.close();
-          } catch (error) {
-            expect(String(error)).toMatch(/DamagedLogError/);
-            return;
-          }
-          // If a snapshot is corrupted, recovery may fall back to the retained earlier records.
-          if (!one.keepEarlier) expect(isPrefix(records, all)).toBe(true);
-          if (!one.batches.flat().some(({ snapshot }) => snapshot))
-            expect(records.length).toBeGreaterThanOrEqual(all.length - last);
-        },
-      ),
+      fc.property(history, fc.nat(), fc.nat(), fc.integer({ min: 1, max: 255 }), async (one, file, position, flip) => {
+        const { directory, all, last, crash } = await play(one);
+        if (!one.keepEarlier && !one.batches.at(-1)?.some(({ snapshot }) => snapshot)) crash();
+        const files = [...sizes(directory).keys()].sort();
+        const path = join(directory, files[file % files.length] ?? "");
+        const content = readFileSync(path);
+        const at = position % content.length;
+        content[at] = (content[at] ?? 0) ^ flip;
+        writeFileSync(path, content);
+        let records: readonly Uint8Array[];
+        try {
+          const log = open(directory);
+          records = [...log.recover()];
+          await log.close();
+        } catch (error) {
+          expect(String(error)).toMatch(/DamagedLogError/);
+          return;
+        }
+        // If a snapshot is corrupted, recovery may fall back to the retained earlier records.
+        if (!one.keepEarlier) expect(isPrefix(records, all)).toBe(true);
+        if (!one.batches.flat().some(({ snapshot }) => snapshot))
+          expect(records.length).toBeGreaterThanOrEqual(all.length - last);
+      }),
       { numRuns: 150 },
     );
   });

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { FileLog } from "../../../../../runtime/parts/durable/storage/fileLog.ts";
 import type { RecordKind } from "../../../../../runtime/parts/durable/storage/logRecord.ts";
 import { StoredLog } from "../../../../../runtime/parts/durable/storage/storedLog.ts";
@@ -29,7 +29,7 @@ it("recovers the last complete snapshot, and keeps the journals, after a crash a
   let runs = 0;
   const drafts = fc.array(draft, { minLength: 2, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       drafts,
       fc.boolean(),
       fc.constantFrom(1, 1000),

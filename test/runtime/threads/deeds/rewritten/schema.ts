@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/deeds/services.ts",
     "folder": "test/runtime/threads/deeds/rewritten",
-    "digest": "c7f59e5c05094fb3",
+    "digest": "bc8cd8850126fa9b",
     "parts": ["timers", "async", "membrane", "durable"]
   },
   "roles": {
@@ -132,4 +132,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum fd8de3bc
+// riven checksum a4cfa979

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/visits/visits.ts",
     "folder": "test/runtime/threads/visits/rewritten",
-    "digest": "d5bbad4f73074894",
+    "digest": "fe2f96f6ec773cd6",
     "parts": []
   },
   "roles": {
@@ -34,4 +34,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Visits.count": ["frozen"]}
 };
-// riven checksum 0f6ad1ea
+// riven checksum ee253ec6

@@ -1,5 +1,5 @@
 /** Generates histories from a model, some with a corrupted output. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Model, Operation } from "../../../../../tools/testing/linearizability/index.ts";
 
 /** A model with its inputs and candidate outputs. The generator finds the correct output by trying each candidate. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ActivationGraph } from "../../../../../tools/verify/refinement/order/activationGraph.ts";
 import { addConflictOrder } from "../../../../../tools/verify/refinement/order/conflictOrder.ts";
 import { deploy } from "../../../../../runtime/system/deploy.ts";
@@ -176,8 +176,8 @@ function ancestors(cell: Cell): Cell[] {
   return cell.parent === undefined ? [] : [cell.parent, ...ancestors(cell.parent)];
 }
 
-it("orders exactly the conflicting accesses on one instance, in execution order", () => {
-  fc.assert(
+it("orders exactly the conflicting accesses on one instance, in execution order", async () => {
+  await fc.assert(
     fc.property(sketches(1), (list) => {
       const { graph, accesses } = buildGraph(list);
       const direct = new Set<string>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { findShortestCycle, topologicalOrder } from "../../../../../tools/verify/refinement/order/findCycle.ts";
 
 type Edge = readonly [from: number, to: number];
@@ -28,8 +28,8 @@ function lengthByBruteForce(list: readonly Edge[], weight: (edge: Edge) => numbe
 /** Some edges have weight 0, like time edges. The weight depends only on the two vertices. */
 const counts = (from: number, to: number): boolean => (from + 2 * to) % 3 !== 0;
 
-it("finds a shortest cycle exactly when there is one", () => {
-  fc.assert(
+it("finds a shortest cycle exactly when there is one", async () => {
+  await fc.assert(
     fc.property(edges, (list) => {
       const cycle = findShortestCycle(graphOf(list), counts);
       const expected = lengthByBruteForce(list, ([from, to]) => (counts(from, to) ? 1 : 0));
@@ -41,8 +41,8 @@ it("finds a shortest cycle exactly when there is one", () => {
   );
 });
 
-it("sorts an acyclic graph topologically, breaking ties by number", () => {
-  fc.assert(
+it("sorts an acyclic graph topologically, breaking ties by number", async () => {
+  await fc.assert(
     fc.property(edges, (list) => {
       const forward = list.filter(([from, to]) => from % 3 < to % 3);
       const order = topologicalOrder(graphOf(forward));

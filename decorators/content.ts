@@ -2,10 +2,13 @@
 import { HIDDEN } from "./ambient.ts";
 import type { Content } from "./constants.ts";
 
+/** The tests of `util.types`. The decorators compile without Node's declarations, and with those of ES2022. */
+type TypeTests = Record<`is${"Date" | "Map" | "ModuleNamespaceObject" | "Proxy" | "Set"}`, (value: unknown) => boolean>;
+const { process } = globalThis as { process?: { getBuiltinModule?(id: string): { types: TypeTests } } };
+const { isError } = Error as unknown as { isError: (value: unknown) => boolean };
+
 /** Absent in a browser, where nothing is recorded. */
-export const types = (globalThis as { process?: Partial<NodeJS.Process> }).process?.getBuiltinModule?.(
-  "node:util",
-).types;
+export const types = process?.getBuiltinModule?.("node:util").types;
 
 /** @param keysOf Lists the properties that count. */
 export function contentOf(
@@ -16,7 +19,7 @@ export function contentOf(
   if (items !== undefined) return { names: [], values: items, prototype: null };
   const describe = (key: PropertyKey): TypedPropertyDescriptor<unknown> | undefined =>
     Object.getOwnPropertyDescriptor(object, key);
-  const isContent = (name: string): boolean => !name.startsWith(HIDDEN) && (name !== "stack" || !Error.isError(object));
+  const isContent = (name: string): boolean => !name.startsWith(HIDDEN) && (name !== "stack" || !isError(object));
   const properties = keysOf(object).flatMap((key) =>
     isContent(String(key)) ? { name: String(key), ...describe(key) } : [],
   );

@@ -17,7 +17,7 @@ import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
 import { writtenNames } from "./binding/renamedVariables.ts";
-import { parseModule, type Path } from "./binding/syntax.ts";
+import { parseModule } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
 import { dependsOnRiven, moduleNameOf, packageOf, readPackage } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";

@@ -5,7 +5,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import MagicString from "magic-string";
-import { sourceMapOf } from "../emit/text/recountLines.ts";
 import { OUTPUT_FOLDER, outputIndex } from "../internal.ts";
 import type { InPlaceOptions } from "../loader/rewriteInPlace.ts";
 
@@ -69,7 +68,10 @@ export function printImport(clause: string, path: string, { importsJavaScript = 
 }
 
 export function withMap(code: MagicString, file: string): AdaptedModule {
-  return { code: code.toString(), map: sourceMapOf(code, basename(file)) };
+  return {
+    code: code.toString(),
+    map: code.generateMap({ source: basename(file), includeContent: true, hires: "boundary" }).toString(),
+  };
 }
 
 /** Pairs a generated file with its source map, if it has one. */

@@ -15,7 +15,7 @@ const SOURCE_FOLDERS = [
 
 /** The slowest checks come first, so that the two lanes finish together. */
 export const STATIC_CHECKS = {
-  imports: ["node_modules/dependency-cruiser/bin/dependency-cruise.mjs", ...SOURCE_FOLDERS],
+  imports: ["node_modules/dependency-cruiser/bin/dependency-cruiser.mjs", ...SOURCE_FOLDERS],
   format: ["node_modules/prettier/bin/prettier.cjs", "--check", "--cache", "--log-level", "warn", "."],
   lint: ["node_modules/oxlint/bin/oxlint", "--type-aware", "--deny-warnings", "--report-unused-disable-directives"],
   unused: ["node_modules/knip/bin/knip.js", "--no-progress"],

@@ -8,7 +8,6 @@
  */
 import MagicString from "magic-string";
 import { ts } from "ts-morph";
-import { sourceMapOf } from "../text/recountLines.ts";
 import { isCallee, nameOf, type CallGraph } from "../../frontend/ahead/callGraph.ts";
 import { isOfStandardLibrary } from "../../frontend/syntax/isOfStandardLibrary.ts";
 import { hasModifier, isUnused } from "../../frontend/desugar/nodes.ts";
@@ -63,7 +62,7 @@ export function editModule(graph: CallGraph, file: ts.SourceFile, uses: ModuleUs
   const source = file.fileName.replace(/.*\//, "");
   return {
     code: code.toString(),
-    map: sourceMapOf(code, source),
+    map: code.generateMap({ source, includeContent: true, hires: "boundary" }).toString(),
   };
 }
 

@@ -2,7 +2,6 @@
 import MagicString, { Bundle } from "magic-string";
 import type { ts } from "ts-morph";
 import type { Range } from "./ranges.ts";
-import { recountLines } from "./recountLines.ts";
 
 /** Replaces a range of the source with `text`. */
 export interface Replacement extends Range {
@@ -52,9 +51,7 @@ export class PieceWriter {
   /** Returns the source map of the text written so far. */
   map(file: string): { readonly [key: string]: unknown } {
     const { version, sources, names, mappings } = this.bundle.generateMap({ hires: "boundary", includeContent: false });
-    const texts = new Map([...this.sources.keys()].map((source) => [this.pathOf(source), source.text]));
-    const originals = sources.map((path) => texts.get(path) ?? "");
-    return { version, file, sources, names, mappings: recountLines(mappings, this.toString(), originals) };
+    return { version, file, sources, names, mappings };
   }
 }
 

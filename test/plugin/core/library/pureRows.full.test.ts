@@ -86,6 +86,12 @@ function objectsIn(value: unknown): ReadonlySet<unknown> {
   return new Set([...found].filter((one) => Object(one) === one));
 }
 
+/** Node 26 fails an internal assertion, which ends the process, if a search in a buffer has an `end` of another type. */
+function abortsNode(name: string, [, , end]: readonly unknown[]): boolean {
+  const isSearch = /^Buffer\.prototype\.(includes|indexOf|lastIndexOf)$/.test(name);
+  return isSearch && !["number", "string", "undefined"].includes(typeof end);
+}
+
 /** Calls the member, and throws if it contradicts its row. */
 function check(name: string, row: PureRow, self: string, texts: readonly string[]): "total" | "returned" | "other" {
   const call = (receiver: unknown, args: unknown[]): unknown =>
@@ -93,7 +99,7 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
   const receiver = evaluate(self);
   const args = texts.map(evaluate);
   const operands = [operandOf(receiver), args.map(operandOf)] as const;
-  if (row.applies?.(...operands) === false) return "other";
+  if (row.applies?.(...operands) === false || abortsNode(name, args)) return "other";
   const each: CallOperand = { types: new Set(args.map(typeOf)) };
   const isTotal = row.total !== undefined && (row.total(...operands) || row.total(operands[0], undefined, each));
   const before = printGraph([receiver, args]);

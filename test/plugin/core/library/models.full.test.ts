@@ -183,9 +183,11 @@ const FORWARDING = /^(new )?(WeakSet|Intl)\b/;
 
 /** Prints the result or exception of a call, the calls of its callbacks, and its operands afterwards. */
 function observe(name: string, member: Member, [receiver, ...args]: readonly string[]): string {
+  // Which pairs a sort compares is up to the engine, and changes when V8 optimises the caller.
+  const record = /^Array.*sort/i.test(name) ? "log[0] = [this, args.length]" : "log.push([this, ...args])";
   const run = evaluate(`(member, finish) => {
     const log = [], shared = { id: 1 };
-    const spy = (f) => function (...args) { log.push([this, ...args]); return f(args[0], args[1], log.length); };
+    const spy = (f) => function (...args) { ${record}; return f(args[0], args[1], log.length); };
     const self = ${receiver ?? ""}, args = [${args.join(", ")}];
     try { return [finish(member.apply(self, args)), log, self, args]; } catch (error) { return [error, log, self, args]; }
   }`) as Member;

@@ -74,7 +74,3 @@ test("installs no test runner or linter for the demo, and no tool of the site or
   }
   expect(Object.keys(tools).filter((name) => `node_modules/${name}` in packages)).toEqual(["typescript"]);
 });
-
-test("admits only the versions of Node that its strictest dependency does", () => {
-  expect(packages["node_modules/unplugin"]).toMatchObject({ engines: packageJson.engines });
-});

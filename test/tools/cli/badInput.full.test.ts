@@ -23,7 +23,7 @@ const inFolder = (...argv: readonly string[]): ReturnType<typeof riven> => riven
 test.each([
   [["chek"], "error: unknown command 'chek'\n(Did you mean check?)\n"],
   [["check", "--jsn"], "error: unknown option '--jsn'\n(Did you mean --json?)\n"],
-  [["check", "a", "b"], "error: too many arguments for 'check'. Expected 1 argument but got 2.\n"],
+  [["check", "a", "b"], "error: too many arguments for 'check'. Expected 1 argument but got 2: a, b.\n"],
   [["check", "votng"], "error: There is no folder votng.\nName the folder that holds the protocol.\n"],
   [["build", "file.ts"], "error: file.ts is a file, not a folder.\nName the folder that holds the protocol.\n"],
   [["explain", "RVN999"], "error: There is no diagnostic RVN999.\n"],

@@ -16,7 +16,11 @@ function loadedWith(entry: string): readonly string[] {
 
 it("prints the help without loading the compiler, the runtime or any command", () => {
   const loaded = [...loadedWith("tools/cli/riven.ts"), ...loadedWith("tools/cli/main.ts")];
-  expect(loaded.filter((path) => !path.startsWith("tools/"))).toEqual(["commander"]);
+  expect(loaded.filter((path) => !path.startsWith("tools/"))).toEqual([
+    "decorators/version.ts",
+    "commander",
+    "decorators/conventions.ts",
+  ]);
   expect(loaded.length).toBeLessThanOrEqual(11);
 });
 

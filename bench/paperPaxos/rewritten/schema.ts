@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/paperPaxos/riven.plan.ts",
     "folder": "bench/paperPaxos/rewritten",
-    "digest": "eb116aba31c71d0f",
+    "digest": "0080630f857c7f68",
     "parts": ["coordination", "validation"]
   },
   "roles": {
@@ -207,4 +207,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 211ce068
+// riven checksum 5a179b52

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/kvs/riven.plan.ts",
     "folder": "samples/kvs/rewritten",
-    "digest": "bab49caa02cc06b7",
+    "digest": "0afbdf3034a0fedf",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -175,4 +175,4 @@ export const schema: ProtocolSchema = {
     "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };
-// riven checksum fb5ffa76
+// riven checksum fdbaecc9

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/notary/riven.plan.ts",
     "folder": "samples/notary/rewritten",
-    "digest": "a2b6140aaa80cee1",
+    "digest": "0874c242e7b49b05",
     "parts": ["timers", "async", "validation"]
   },
   "roles": {
@@ -74,4 +74,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum a95ab9a5
+// riven checksum 76ac134a

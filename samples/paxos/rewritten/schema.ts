@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/paxos/riven.plan.ts",
     "folder": "samples/paxos/rewritten",
-    "digest": "c9630cd3d279e3ce",
+    "digest": "1fedf924d307495d",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -759,4 +759,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 0c8fe29a
+// riven checksum ed02c5bb

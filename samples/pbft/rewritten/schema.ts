@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/pbft/riven.plan.ts",
     "folder": "samples/pbft/rewritten",
-    "digest": "e07d7e305cc18f4f",
+    "digest": "bc49a98c771fbc0e",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -516,4 +516,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 37f435e7
+// riven checksum b084b1c3

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/raft/riven.plan.ts",
     "folder": "samples/raft/rewritten",
-    "digest": "c373decf28e5dd62",
+    "digest": "801d8af44985a95d",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -213,4 +213,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 66235705
+// riven checksum fc665e46

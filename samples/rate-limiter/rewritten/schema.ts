@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "riven.plan.ts",
     "folder": "rewritten",
-    "digest": "da09983fe2ef09d9",
+    "digest": "5ad37af220f72dab",
     "parts": ["timers", "async", "validation"]
   },
   importedClasses: () => [ConsumeDto],
@@ -92,4 +92,4 @@ export const schema: ProtocolSchema = {
   "plainClasses": ["ConsumeDto"],
   "inputClasses": ["ConsumeDto"]
 };
-// riven checksum 9e475177
+// riven checksum 3f318da4

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/saga/riven.plan.ts",
     "folder": "samples/saga/rewritten",
-    "digest": "378b905ee52cafa4",
+    "digest": "b79ceebd7b462e25",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -181,4 +181,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum 12e8bfa6
+// riven checksum d19fdeb3

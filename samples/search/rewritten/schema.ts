@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/search/search.ts",
     "folder": "samples/search/rewritten",
-    "digest": "a66977285487d320",
+    "digest": "4458cbc98dcd6cee",
     "parts": ["timers", "async", "coordination"]
   },
   "roles": {
@@ -85,4 +85,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum e57ffb19
+// riven checksum ad7160af

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc-postgres/riven.plan.ts",
     "folder": "samples/twopc-postgres/rewritten",
-    "digest": "87de82065ac600a1",
+    "digest": "50f2660d70996dec",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -180,4 +180,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum 6a05519a
+// riven checksum ff1bd265

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc/riven.plan.ts",
     "folder": "samples/twopc/rewritten",
-    "digest": "e648b4fd71e62f0a",
+    "digest": "de604d9893fbf496",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -154,4 +154,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 9b5b95a6
+// riven checksum 963d81b2

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/viewstamped/riven.plan.ts",
     "folder": "samples/viewstamped/rewritten",
-    "digest": "a79b14b19df92960",
+    "digest": "d45607ef267e58ec",
     "parts": ["validation"]
   },
   "roles": {
@@ -267,4 +267,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum b5c2d4fd
+// riven checksum bc1b4b39

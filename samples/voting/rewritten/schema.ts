@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/voting/riven.plan.ts",
     "folder": "samples/voting/rewritten",
-    "digest": "bb083f2ce7e344e3",
+    "digest": "3abfb2902a7e4a81",
     "parts": ["validation"]
   },
   "roles": {
@@ -77,4 +77,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum 23e59e83
+// riven checksum f6788cae

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/wiki/wiki.ts",
     "folder": "samples/wiki/rewritten",
-    "digest": "6cc9be878c5e6039",
+    "digest": "3af5826d4d9ba5c7",
     "parts": ["membrane", "durable"]
   },
   "roles": {
@@ -69,4 +69,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Wiki.save": ["frozen"], "Wiki.read": ["frozen"], "Wiki.compare": ["frozen"]},
   "errors": ["NotFound", "EditConflict", "TooLong"]
 };
-// riven checksum 96941404
+// riven checksum bdacab12

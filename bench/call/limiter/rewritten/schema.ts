@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/call/limiter/riven.plan.ts",
     "folder": "bench/call/limiter/rewritten",
-    "digest": "a4d6e0740dc6afc5",
+    "digest": "9188b63a943647a2",
     "parts": ["timers", "async", "validation"]
   },
   "roles": {
@@ -97,4 +97,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "LayeredLimiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum c6bbcddb
+// riven checksum a314a475

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/co-hashing/riven.plan.ts",
     "folder": "bench/rset/co-hashing/rewritten",
-    "digest": "64be33a028d1055c",
+    "digest": "cabba847b4e7fb47",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -120,4 +120,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 2ef95c49
+// riven checksum 63b49542

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/dependencies/riven.plan.ts",
     "folder": "bench/rset/dependencies/rewritten",
-    "digest": "11c9ff1b466c4987",
+    "digest": "4c550810aef77c27",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -138,4 +138,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum db9391ef
+// riven checksum 79a504a3

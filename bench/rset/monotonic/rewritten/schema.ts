@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/monotonic/riven.plan.ts",
     "folder": "bench/rset/monotonic/rewritten",
-    "digest": "ad9ddc734be9268f",
+    "digest": "3133501fbe4f67c2",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -137,4 +137,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum db8e6620
+// riven checksum f45b06b2

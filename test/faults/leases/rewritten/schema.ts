@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/leases/riven.plan.ts",
     "folder": "test/faults/leases/rewritten",
-    "digest": "2b67b63337d77069",
+    "digest": "3279bd83bb9b4ce1",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -81,4 +81,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum 5af98de2
+// riven checksum f2afdc1e

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/ledger/riven.plan.ts",
     "folder": "test/faults/ledger/rewritten",
-    "digest": "c3c9b2c8d6961d4e",
+    "digest": "0c64196aa353cba2",
     "parts": ["membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -71,4 +71,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
   "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };
-// riven checksum 6f874813
+// riven checksum df9576d3

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/deeds/services.ts",
     "folder": "test/runtime/threads/deeds/rewritten",
-    "digest": "bc8cd8850126fa9b",
+    "digest": "44827c27d05a14e4",
     "parts": ["timers", "async", "membrane", "durable"]
   },
   "roles": {
@@ -132,4 +132,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum a4cfa979
+// riven checksum 1ad496dd

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/pipeline/protocol.ts",
     "folder": "test/runtime/threads/pipeline/rewritten",
-    "digest": "e81ca9abbd9de1b8"
+    "digest": "2653ffbd744911fc"
   },
   "roles": {
     "Client": {
@@ -56,4 +56,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Producer.produce": ["frozen"], "Producer.confirm": ["frozen"], "Consumer.consume": ["frozen"]}
 };
-// riven checksum 72e62509
+// riven checksum ea97be3e

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/tenants/riven.plan.ts",
     "folder": "test/runtime/threads/tenants/rewritten",
-    "digest": "4238adf1d3cda030",
+    "digest": "ade98df4d9427897",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -117,4 +117,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 5fc8ea97
+// riven checksum bc16e354

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/visits/visits.ts",
     "folder": "test/runtime/threads/visits/rewritten",
-    "digest": "fe2f96f6ec773cd6",
+    "digest": "fd8c734f02e0e071",
     "parts": []
   },
   "roles": {
@@ -34,4 +34,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Visits.count": ["frozen"]}
 };
-// riven checksum ee253ec6
+// riven checksum f7b28b69

@@ -1,11 +1,12 @@
 /**
  * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up
  * `Promise`, the timers, the clock and the random sources at each use: in the host during an activation, and otherwise
- * in Node. It also makes the module record its constants, which a rewritten system freezes, and speeds up spreads.
+ * in Node. It also makes the module record its constants, which a rewritten system freezes.
  * All other text stays as it is, on its line. The result imports nothing from
  * Riven. See decorators/ambient.ts and runtime/host/scope/hostedGlobals.ts.
  */
 import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as esbuild from "esbuild";
@@ -89,7 +90,7 @@ export function isProjectModule(file: string): boolean {
  */
 export function bindModule(text: string, file: string, options?: BindOptions): BoundModule | undefined {
   if (IS_BOUND.test(text)) return undefined;
-  const source = options !== undefined && /\.[cm]?tsx?$/.test(file) ? removeTypes(text, file, options) : text;
+  const source = toBindable(text, file, options);
   const edits = new Edits(source.replace(MAP_COMMENT, ""));
   const paths = parseModule(edits.source) ?? [];
   const [program] = paths;
@@ -134,23 +135,28 @@ function recordModule(file: string, names: readonly string[]): string {
   return `;function $rivenRecord() { return ${JSON.stringify(record)}; }`;
 }
 
-/** Returns JavaScript with an inline source map, which is empty for a module with errors. */
-function removeTypes(text: string, file: string, { buildSync, tsconfig }: BindOptions): string {
-  if (buildSync === undefined) return text;
+/**
+ * Removes types, and lowers `await using`, which a generator cannot contain. A changed text has an inline source map, and
+ * is empty for a module with errors.
+ */
+function toBindable(text: string, file: string, options: BindOptions = {}): string {
+  const hasTypes = options.buildSync !== undefined && /\.[cm]?tsx?$/.test(file);
+  if (!hasTypes && !hasAwaitUsing(text)) return text;
+  const { tsconfig, buildSync = (createRequire(import.meta.url)("esbuild") as typeof esbuild).buildSync } = options;
   try {
     const { outputFiles } = buildSync({
       stdin: {
         contents: text,
         sourcefile: basename(file),
         resolveDir: dirname(file),
-        loader: file.endsWith("x") ? "tsx" : "ts",
+        loader: hasTypes ? (file.endsWith("x") ? "tsx" : "ts") : "jsx",
       },
       ...(tsconfig !== undefined && { tsconfig }),
       outfile: `${file}.js`,
       write: false,
       platform: "neutral", // the default would replace `process.env.NODE_ENV` with "development"
-      supported: { using: false }, // a generator cannot contain `await using`
-      keepNames: true, // roles are identified by class name
+      supported: { using: false },
+      keepNames: hasTypes, // roles are identified by class name
       charset: "utf8",
       jsx: "preserve",
       sourcemap: "inline",
@@ -163,6 +169,11 @@ function removeTypes(text: string, file: string, { buildSync, tsconfig }: BindOp
     if ((error as Partial<esbuild.BuildFailure>).errors === undefined) throw error;
     return "";
   }
+}
+
+function hasAwaitUsing(text: string): boolean {
+  const paths = /\bawait\s+using\b/.test(text) ? parseModule(text) : undefined;
+  return paths?.some(({ node }) => node.type === "VariableDeclaration" && node.kind === "await using") === true;
 }
 
 /** @throws Error when the map is a file that cannot be read. */

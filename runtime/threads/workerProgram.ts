@@ -91,7 +91,9 @@ export async function prepareProgram(
 function cacheFor(modules: readonly string[], content: unknown): string | undefined {
   const packages = findUp("node_modules", dirname(modules[0] ?? ""));
   if (packages === undefined) return undefined;
-  const key = digestOfText(JSON.stringify([modules, content, exportConditions(), ownFile(), process.version]));
+  // A new script changes none of the files that the check of the application has read.
+  const [, script] = process.argv;
+  const key = digestOfText(JSON.stringify([modules, content, script, exportConditions(), ownFile(), process.version]));
   const directory = join(packages, ".cache", "riven", "threads", key);
   try {
     mkdirSync(directory, { recursive: true });

@@ -14,8 +14,7 @@ import { installPackage, OFFLINE, offlineInstall } from "./installPackage.ts";
 
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-tutorial-")));
 const project = join(scratch, "tutorial");
-const node = process.execPath;
-const env = { ...OFFLINE, PATH: [dirname(node), process.env["PATH"]].join(delimiter) };
+const env = { ...OFFLINE, PATH: [dirname(process.execPath), process.env["PATH"]].join(delimiter) };
 const servers: { readonly pid: number; readonly closed: Promise<unknown> }[] = [];
 
 function run(command: string, output = "", cwd = project): void {
@@ -57,7 +56,6 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 test("produces the output that the tutorial shows, starting in an empty folder", async () => {
   const installed = installPackage(scratch);
   mkdirSync(project);
-  run('npx --call "node --version"', "v24.");
   for (const step of parseTutorial(join(installed.project, "node_modules/riven", TUTORIAL))) {
     if (step.kind === "file") {
       writeFiles(project, { [step.path]: step.text });

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
-import { isReference, unwrapped } from "../syntax/references.ts";
+import { isReference, isWrapper, unwrapped } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { installedWith } from "./installedWith.ts";
@@ -18,6 +18,8 @@ interface Shared {
   readonly packages: ReadonlySet<string>;
   /** The calls that have made the objects. */
   readonly objects: ReadonlySet<ts.Node>;
+  /** The types of the packages' own objects, such as `typeof Decimal`. */
+  readonly types: ReadonlyMap<ts.Type, Origin>;
 }
 
 /** Lists the settings that only the application makes. */
@@ -43,15 +45,22 @@ export function findSettings(
   const runsLater = ofThreads.filter((node) => ts.isClassLike(node) || ts.isFunctionLike(node));
   const shared = sharedBy(program, codeOf(program, runsLater, matters, isOfThreads));
 
-  const methodOf = resolverOfMethods(program, ofThreads.filter(ts.isMethodDeclaration));
-  const isHandler: NodeTest = (node) => ts.isMethodDeclaration(node) && ts.getDecorators(node) !== undefined;
+  const membersOf = resolverOfMembers(
+    program,
+    ofThreads.filter((node) => ts.isClassElement(node) || ts.isObjectLiteralElement(node)),
+  );
+  const isHandler: NodeTest = (node) => {
+    // The threads also run the constructor of a role.
+    const marked = ts.isConstructorDeclaration(node) ? node.parent : ts.isMethodDeclaration(node) && node;
+    return marked && ts.getDecorators(marked) !== undefined;
+  };
   const handlers = ofThreads.filter((node) => isHandler(node) || isPure(node));
   const operationOf = (node: ts.Node): string | undefined =>
     ts.isCallExpression(node) && sharedOrigin(program, shared, node.expression)
       ? nameOperation(program, node)
       : undefined;
   const operations = new Set(
-    codeOf(program, handlers, matters, isFunctionOfThreads, methodOf).flatMap((node) => operationOf(node) ?? []),
+    codeOf(program, handlers, matters, isFunctionOfThreads, membersOf).flatMap((node) => operationOf(node) ?? []),
   );
   const loading = ofThreads.filter((node) => !isInFunction(node) && configuredBy(program, shared, node) !== undefined);
   const repeated = new Set(loading.map((node) => meaningOf(program, node)));
@@ -59,7 +68,7 @@ export function findSettings(
   const application = files.filter((file) => !isOfThreads(file));
   const isHandlerOfThreads: NodeTest = (node) => isOfThreads(node) && isHandler(node);
   const isOwn: NodeTest = (node) => !isPure(node) && !isLink(node) && !isHandlerOfThreads(node);
-  return codeOf(program, application, isOwn, isFunctionOfThreads, methodOf).flatMap((node) => {
+  return codeOf(program, application, isOwn, isFunctionOfThreads, membersOf).flatMap((node) => {
     const origin = configuredBy(program, shared, node);
     if (origin === undefined || operations.has(operationOf(node) ?? "")) return [];
     return repeated.has(meaningOf(program, node)) ? [] : [{ node, origin }];
@@ -72,7 +81,7 @@ function codeOf(
   roots: readonly ts.Node[],
   enters: NodeTest,
   follows: NodeTest,
-  methodOf?: MethodResolver,
+  membersOf?: MemberResolver,
 ): readonly ts.Node[] {
   const units = new Set(roots);
   const nodes: ts.Node[] = [];
@@ -82,41 +91,46 @@ function codeOf(
       const declaration = declarationOf(program, node);
       const statement = ts.findAncestor(declaration, (part) => !ts.isSourceFile(part) && ts.isSourceFile(part.parent));
       if (statement !== undefined && follows(statement)) units.add(statement);
-      const method = methodOf?.(node);
-      if (method !== undefined) units.add(method);
+      for (const member of membersOf?.(node) ?? []) units.add(member);
     }
   return nodes;
 }
 
-/** Returns the method that a node names, if it is one of the threads. */
-type MethodResolver = (node: ts.Node) => ts.Node | undefined;
+/** Lists the members of the threads' classes and objects that a node names. */
+type MemberResolver = (node: ts.Node) => readonly ts.Node[];
 
 /** The names only spare the checker the members that cannot match. */
-function resolverOfMethods(program: ts.Program, methods: readonly ts.MethodDeclaration[]): MethodResolver {
-  const names = new Set(methods.map(({ name }) => name.getText()));
-  const known = new Set<ts.Node | undefined>(methods);
-  return (node) => {
-    if (!ts.isPropertyAccessExpression(node) || !names.has(node.name.text)) return undefined;
-    const declaration = program.getTypeChecker().getSymbolAtLocation(node.name)?.valueDeclaration;
-    return known.has(declaration) ? declaration : undefined;
+function resolverOfMembers(program: ts.Program, members: readonly ts.NamedDeclaration[]): MemberResolver {
+  const checker = program.getTypeChecker();
+  const names = new Set(members.map(({ name }) => name?.getText()));
+  const known = new Set<ts.Node>(members);
+  const declarationsOf = (node: ts.Node): readonly ts.Node[] | undefined => {
+    if (ts.isNewExpression(node)) return [checker.getResolvedSignature(node)?.declaration ?? node];
+    const mayMatch = ts.isPropertyAccessExpression(node) && names.has(node.name.text);
+    return mayMatch ? checker.getSymbolAtLocation(node.name)?.declarations : undefined;
   };
+  return (node) => declarationsOf(node)?.filter((declaration) => known.has(declaration)) ?? [];
 }
 
 function sharedBy(program: ts.Program, code: readonly ts.Node[]): Shared {
   const importers = new Map<string, string>();
   const objects = new Set<ts.Node>();
+  const types = new Map<ts.Type, Origin>();
   for (const name of code.filter(ts.isIdentifier)) {
     const origin = originOf(program, name);
     if (origin === undefined || origin.package === RIVEN) continue;
     importers.set(origin.package, posix.dirname(name.getSourceFile().fileName));
-    if (origin.madeBy !== undefined && !isInFunction(origin.madeBy)) objects.add(origin.madeBy);
+    if (origin.madeBy === undefined) types.set(program.getTypeChecker().getTypeAtLocation(name), origin);
+    else if (!isInFunction(origin.madeBy)) objects.add(origin.madeBy);
   }
-  return { packages: new Set([...importers].flatMap(([name, importer]) => installedWith(name, importer))), objects };
+  const packages = new Set([...importers].flatMap(([name, importer]) => installedWith(name, importer)));
+  return { packages, objects, types };
 }
 
 function sharedOrigin(program: ts.Program, shared: Shared, node: ts.Node | undefined): Origin | undefined {
-  const origin = node && originOf(program, node);
-  if (node === undefined || origin === undefined) return undefined;
+  if (node === undefined) return undefined;
+  const origin = originOf(program, node);
+  if (origin === undefined) return passedOrigin(program, shared, node);
   if (origin.madeBy !== undefined) return shared.objects.has(origin.madeBy) ? origin : undefined;
   if (shared.packages.has(origin.package)) return origin;
   if (isAccess(node)) return sharedOrigin(program, shared, node.expression);
@@ -124,6 +138,18 @@ function sharedOrigin(program: ts.Program, shared: Shared, node: ts.Node | undef
   const path = declarationOf(program, node)?.getSourceFile().fileName ?? "";
   const declaring = /.*\/node_modules\/(?:@types\/)?((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? "";
   return shared.packages.has(declaring) ? { ...origin, package: declaring } : undefined;
+}
+
+/** Recognises a package's object, or a part of one, in a parameter or a field. Only its type tells what that holds. */
+function passedOrigin(program: ts.Program, shared: Shared, node: ts.Node): Origin | undefined {
+  const chain = [node];
+  for (const link of chain) if (isAccess(link) || isWrapper(link)) chain.push(link.expression);
+  const root = chain.at(-1) ?? node;
+  const named = declarationOf(program, root) ?? root;
+  const holder = ts.isBindingElement(named) ? ts.walkUpBindingElementsAndPatterns(named) : named;
+  if (holder.kind !== ts.SyntaxKind.ThisKeyword && !ts.isParameter(holder)) return undefined;
+  const types = chain.map((link) => program.getTypeChecker().getTypeAtLocation(link).getNonNullableType());
+  return types.flatMap((type) => (type.flags & ts.TypeFlags.Object ? (shared.types.get(type) ?? []) : []))[0];
 }
 
 /** Returns the origin of the shared value that a node changes. */
@@ -153,8 +179,9 @@ function changesArgument(program: ts.Program, call: ts.CallExpression, passed: O
   const callee = originOf(program, call.expression);
   if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, undefined);
   const isOfAuthor = declarationOf(program, call.expression)?.getSourceFile().isDeclarationFile === false;
-  // The check does not follow a parameter, through which the author's function may configure the package itself.
-  if (isOfAuthor) return passed.madeBy === undefined && ts.isIdentifier(call.arguments[0] ?? call);
+  const [argument = call] = call.arguments;
+  // The check cannot follow a parameter without a type.
+  if (isOfAuthor) return passed.madeBy === undefined && checker.getContextualType(argument) === checker.getAnyType();
   const owner = isAccess(call.expression) ? checker.getSymbolAtLocation(call.expression.expression) : undefined;
   return owner === checker.resolveName("Object", undefined, ts.SymbolFlags.Value, false);
 }

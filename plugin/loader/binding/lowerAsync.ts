@@ -192,12 +192,9 @@ function lowerLoop(path: Path, loop: ForOfStatement, edits: Edits): void {
 function findUses(paths: readonly Path[]): ReadonlyMap<Node, ReadonlySet<SyntaxUse>> {
   const uses = new Map<Node, Set<SyntaxUse>>();
   for (const path of paths) {
-    const { node } = path;
-    const waits = node.type === "VariableDeclaration" && node.kind === "await using";
-    const use = waits ? "native" : useOf(path);
+    const use = useOf(path);
     if (use === undefined) continue;
-    for (const owner of sharingThis(path).slice(0, waits ? 1 : undefined))
-      uses.set(owner, (uses.get(owner) ?? new Set<SyntaxUse>()).add(use));
+    for (const owner of sharingThis(path)) uses.set(owner, (uses.get(owner) ?? new Set<SyntaxUse>()).add(use));
   }
   return uses;
 }

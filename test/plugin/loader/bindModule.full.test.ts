@@ -21,6 +21,11 @@ it.each([
   expect(seen).toEqual(["staging"]);
 });
 
+it("lowers a function with `await using` in JavaScript too", () => {
+  const text = "export async function rest(open) { await using file = open(); }";
+  expect(bindModule(text, resolve("rest.js"))?.code).toMatch(/export +function rest\(.*\$riven\(\)\.__async/);
+});
+
 const folder = mkdtempSync(join(tmpdir(), "riven-bind-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 

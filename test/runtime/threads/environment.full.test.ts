@@ -36,6 +36,16 @@ it("runs no preload in the compiler's process", async () => {
   rmSync(join(module as string, ".."), { recursive: true });
 });
 
+it("prepares the program again for another script, which may configure a package", async () => {
+  const prepare = async (script: string): Promise<string> => {
+    jest.replaceProperty(process, "argv", [process.execPath, join(folder, script)]);
+    return (await prepareProgram([Tickets], "roles", log)).module as string;
+  };
+  const programs = [await prepare("main.ts"), await prepare("job.ts"), await prepare("main.ts")];
+  for (const program of programs) rmSync(join(program, ".."), { recursive: true, force: true });
+  expect(programs.map((program) => programs.indexOf(program))).toEqual([0, 1, 0]);
+});
+
 it("names the signal that has ended the compiler's process", async () => {
   process.env["NODE_OPTIONS"] = "--max-old-space-size=1";
   await expect(prepareProgram([Tickets], "roles", log)).rejects.toThrow(/process ended with SIG/);

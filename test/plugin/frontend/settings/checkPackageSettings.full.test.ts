@@ -55,7 +55,12 @@ const SHARED = `
   export const base = pino();
   export const traced = pino();
   export function configure(): void { Decimal.set({ precision: 1 }); }
-  export class Money { static round(precision: number): void { Decimal.set({ precision }); } }`;
+  export class Money {
+    constructor(precision: number) { Decimal.set({ precision }); }
+    static round(precision: number): void { Decimal.set({ precision }); }
+    static keep = (precision: number): void => { Decimal.set({ precision }); };
+    static set digits(precision: number) { Decimal.set({ precision }); }
+  }`;
 
 const SERVICE = `
   import { Ask, pure, Service, sink } from "riven";
@@ -83,6 +88,15 @@ const REFUSED = [
   ["decimal.js", 'import Decimal from "decimal.js"; export const Money = Decimal.set({ precision: 1 });'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const boot = () => Decimal.set({});'],
   ["decimal.js", 'import D from "decimal.js"; function tune(of: typeof D) { of.set({}); } tune(D);'],
+  ["decimal.js", 'import D from "decimal.js"; function tune(n: number, of = D) { of.set({ n }); } tune(1);'],
+  ["decimal.js", 'import type D from "decimal.js"; export function tune({ of }: { of?: typeof D }) { of?.set({}); }'],
+  ["decimal.js", 'import type D from "decimal.js"; export function tune(all: { of: typeof D }) { all.of.set({}); }'],
+  [
+    "decimal.js",
+    'import type D from "decimal.js"; export class Boot { constructor(private of: typeof D) {} run() { this.of.set({}); } }',
+  ],
+  ["decimal.js", 'import D from "decimal.js"; function tune(of: any) { of.set({}); } tune(D);'],
+  ["big.js", 'import type Big from "big.js"; export function tune(of: typeof Big) { of.DP = 2; }'],
   ["big.js", 'import Big from "big.js"; Big.DP = 2;'],
   ["big.js", 'import Big from "big.js"; export const places = Big.DP++;'],
   ["big.js", 'import Big from "big.js"; Object.assign(Big, { DP: 2 });'],
@@ -112,6 +126,7 @@ const ACCEPTED = [
   'import invariant from "tiny-invariant"; invariant(Date.now() > 1);',
   'import { merge } from "lodash"; const options = {}; merge(options, { port: 80 });',
   'import MarkdownIt from "markdown-it"; const own = new MarkdownIt(); own.disable("link");',
+  'import D from "decimal.js"; function show(of: typeof D) { console.log(of.max(1)); } show(D);',
   'import { configure, Money } from "./shared.ts";',
   'import { verify } from "tokens"; verify("", (error) => console.log(error));',
 ];
@@ -166,7 +181,7 @@ describe("the settings of packages", () => {
   });
 });
 
-it.each(["configure()", "Money.round(2)"])(
+it.each(["configure()", "Money.round(2)", "Money.keep(2)", "Money.digits = 2", "new Money(2)"])(
   "follows an editor's unsaved text into %s, which only the application calls",
   (call) => {
     const main = 'import "./service.ts"; import { configure, Money } from "./shared.ts";';

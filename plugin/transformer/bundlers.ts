@@ -24,6 +24,10 @@ import { bindModule, isProjectModule, type BoundModule } from "../loader/bindMod
 
 type Framework = UnpluginContextMeta["framework"];
 
+interface VitestContext {
+  defineCacheKeyGenerator?(keyOf: (module: { readonly id: string }) => false | undefined): void;
+}
+
 export function createBundlerPlugins(
   options: BundlerOptions,
   framework: Framework,
@@ -65,6 +69,10 @@ function attachRewrites(options: BundlerOptions, framework: Framework, protocols
     vite: {
       configResolved({ command }: { readonly command: string }) {
         isServed = command === "serve";
+      },
+      // Vitest caches a module by its own text, but the rewrite and the binding depend on other modules.
+      configureVitest(vitest: VitestContext) {
+        vitest.defineCacheKeyGenerator?.(({ id }) => (isProjectModule(id) ? false : undefined));
       },
     },
     rollup: {

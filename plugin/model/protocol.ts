@@ -402,6 +402,11 @@ export function isFifo(handler: Handler | undefined): boolean {
   return handler?.trigger.kind === "message" && handler.trigger.fifo;
 }
 
+/** Tests whether a handler replies to its messages. */
+export function isAsked({ trigger }: Handler): boolean {
+  return trigger.kind === "message" && trigger.replies === true;
+}
+
 /** Tests whether the payload parameter names the message, as it arrived, at the first statement of a slice. */
 export function seesPayload({ body }: Handler, slice: Span): boolean {
   return body !== undefined && regionsIn(body.root, slice)[0]?.position?.seesPayload === true;

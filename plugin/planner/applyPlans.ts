@@ -5,7 +5,7 @@
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, isError } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
@@ -68,9 +68,9 @@ export function applyWrittenPlans(
   force: boolean,
 ): ReturnType<typeof applyPlans> {
   const applied = applyPlans(protocol, written, { force, explains: true });
-  if (force || !hasError(applied.diagnostics)) return applied;
+  if (force || !applied.diagnostics.some(isError)) return applied;
   const refusalOf = (plan: RequestedPlan): Diagnostic | undefined =>
-    applyPlans(protocol, [plan]).diagnostics.find(({ severity }) => severity === "error");
+    applyPlans(protocol, [plan]).diagnostics.find(isError);
   const warnings: Diagnostic[] = [];
   const plans = written.map((plan) => {
     const role = protocol.roles.find(({ name }) => name === plan.role);
@@ -99,13 +99,13 @@ function applyPlan(
     ...resolved.diagnostics,
     ...refuseEmptyMain(role, resolved.components),
   ];
-  const isMalformed = hasError(diagnostics);
+  const isMalformed = diagnostics.some(isError);
   diagnostics.push(
     ...refuseForeignDecorators(role, plan),
     ...refuseDrawnConstants(role, plan),
     ...refuseIsolation(role, plan),
   );
-  if (isMalformed || (hasError(diagnostics) && !force)) return { role: unrewritten(role), diagnostics };
+  if (isMalformed || (diagnostics.some(isError) && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);
   let drafts: readonly ComponentDraft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
@@ -117,7 +117,7 @@ function applyPlan(
     diagnostics.push(...result.diagnostics);
     drafts = result.drafts;
     // The remaining steps depend on where this component's fields end up.
-    if (component.fields.length > 0 && hasError(result.diagnostics) && !force) break;
+    if (component.fields.length > 0 && result.diagnostics.some(isError) && !force) break;
     pending = pending.filter((other) => other !== component);
   }
 
@@ -155,10 +155,10 @@ function applyPlan(
     return projectComponent(role, { ...found.draft, forwarded });
   };
   for (const rule of compositionRules) {
-    if (rule.needsValidPlan && hasError(diagnostics)) continue;
+    if (rule.needsValidPlan && diagnostics.some(isError)) continue;
     diagnostics.push(...rule.check({ protocol, role, plan, components, codeOf }));
   }
-  const refused = hasError(diagnostics) && !force;
+  const refused = diagnostics.some(isError) && !force;
   return {
     role: refused
       ? unrewritten(role)
@@ -258,8 +258,4 @@ function unrewritten(role: Role): RewrittenRole {
 function planOrder(plan: RequestedPlan, components: readonly Component[]): readonly Component[] {
   const position = (name: string): number => plan.components.findIndex((component) => component.name === name);
   return components.toSorted((a, b) => position(a.name) - position(b.name));
-}
-
-function hasError(diagnostics: readonly Diagnostic[]): boolean {
-  return diagnostics.some(({ severity }) => severity === "error");
 }

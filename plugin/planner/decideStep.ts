@@ -1,7 +1,7 @@
 /** Decides a decoupling step. Each obligation is discharged by the first rule that proves it. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Proof } from "../model/component.ts";
-import type { DecouplingStep, Obligation, Separation, Verdict } from "../rules/rule.ts";
+import type { DecouplingRule, DecouplingStep, Separation, Verdict } from "../rules/rule.ts";
 import { decouplingRules } from "../rules/rules.ts";
 
 export interface DecidedStep extends Separation {
@@ -12,8 +12,8 @@ export interface DecidedStep extends Separation {
 
 export function decideStep(step: DecouplingStep): DecidedStep {
   const concerned = decouplingRules.filter((rule) => rule.concerns(step));
-  const obligations = [...new Set(concerned.map(({ obligation }) => obligation))];
-  const decided = obligations.map((obligation) => decide(step, obligation));
+  const byObligation = Map.groupBy(concerned, ({ obligation }) => obligation);
+  const decided = [...byObligation.values()].map((rules) => decide(step, rules));
   return {
     slices: decided.flatMap(({ slices }) => slices),
     parks: Object.assign({}, ...decided.map(({ parks }) => parks)) as Separation["parks"],
@@ -22,11 +22,9 @@ export function decideStep(step: DecouplingStep): DecidedStep {
   };
 }
 
-function decide(step: DecouplingStep, obligation: Obligation): DecidedStep {
+function decide(step: DecouplingStep, rules: readonly DecouplingRule[]): DecidedStep {
   const refused: Refused[] = [];
-  for (const rule of decouplingRules.filter(
-    (candidate) => candidate.obligation === obligation && candidate.concerns(step),
-  )) {
+  for (const rule of rules) {
     const verdict = rule.decide(step);
     if (verdict.kind === "proved") return { ...verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
     refused.push(verdict);

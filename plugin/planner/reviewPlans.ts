@@ -33,7 +33,7 @@ export function reviewPlans(
       withLegalKeys(protocol, plans, { ...cause, related: [...callSiteOf(protocol, cause), ...cause.related] }),
     )
     .map((cause) => advisePlanEdits(protocol, plans, causes, cause));
-  const isRefused = diagnostics.some(({ severity }) => severity === "error");
+  const isRefused = diagnostics.some(isError);
   return isRefused
     ? withFurtherBlockers(protocol, plans, withLoans(protocol, plans, reviewed))
     : [

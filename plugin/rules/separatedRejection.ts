@@ -23,7 +23,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { runEverywhere, withoutFronts, type Component, type Rewrite } from "../model/component.ts";
 import type { SendEffect } from "../model/effect.ts";
 import { lookUp } from "../model/lookUp.ts";
-import { findRole, type Handler, type Protocol } from "../model/protocol.ts";
+import { type Handler, type Protocol, findRole, isAsked, sendsIn } from "../model/protocol.ts";
 import { termsWithin } from "../model/term.ts";
 import { handlersNamed } from "../model/variants.ts";
 import { relianceOf } from "./reliance.ts";
@@ -60,22 +60,17 @@ export function refuseSeparatedRejections(protocol: Protocol, rewrite: Rewrite):
 }
 
 function listSeparatedSends(protocol: Protocol, component: Component): readonly SeparatedSend[] {
-  const requests = (findRole(protocol, component.role)?.handlers ?? []).filter(isRequest);
-  return requests.flatMap((handler) => {
-    const sends = (handler.body?.effects ?? []).filter((effect) => effect.kind === "send");
-    return sends
+  const requests = (findRole(protocol, component.role)?.handlers ?? []).filter(isAsked);
+  return requests.flatMap((handler) =>
+    sendsIn(handler)
       .filter((send) => isOneWay(protocol, send) && isSeparated(component, handler, send))
-      .map((send) => ({ handler, send, component }));
-  });
-}
-
-function isRequest({ trigger }: Handler): boolean {
-  return "replies" in trigger;
+      .map((send) => ({ handler, send, component })),
+  );
 }
 
 function isOneWay(protocol: Protocol, { roles, message }: SendEffect): boolean {
   const receivers = roles.flatMap((name) => findRole(protocol, name) ?? []);
-  return receivers.some((role) => !handlersNamed(role, message).some(isRequest));
+  return receivers.some((role) => !handlersNamed(role, message).some(isAsked));
 }
 
 function isSeparated({ forwards, partitioning }: Component, { name }: Handler, send: SendEffect): boolean {

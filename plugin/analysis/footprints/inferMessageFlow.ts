@@ -10,6 +10,7 @@
  * A handler with opaque code has an edge to every message handler, because its sends are unknown.
  */
 import type { SendEffect } from "../../model/effect.ts";
+import { distinctBy } from "../../model/lists.ts";
 import {
   activeRoles,
   findHandler,
@@ -101,9 +102,8 @@ export function sendersOf(flow: MessageFlow, role: string, handler: string): rea
 /** Lists the `@Fifo` handlers that a send may reach. */
 export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Handler[] {
   // The variants of a handler share its order, so the first stands for all.
-  return receiversOf(protocol, undefined, send)
-    .filter((handler) => mayBeFifo(protocol, handler))
-    .filter((handler, i, all) => all.findIndex(({ role }) => role === handler.role) === i);
+  const ordered = receiversOf(protocol, undefined, send).filter((handler) => mayBeFifo(protocol, handler));
+  return distinctBy(ordered, ({ role }) => role);
 }
 
 /** Tests whether a handler may rely on order. An opaque decorator of its role could apply `@Fifo` to it. */

@@ -12,7 +12,7 @@
  */
 import { isInitialTimer } from "../../../decorators/conventions.ts";
 import { findStateField, type Role } from "../../model/protocol.ts";
-import { contains, type Span } from "../../model/span.ts";
+import { type Span, contains, isSameSpan } from "../../model/span.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
 
 export interface LostTimer {
@@ -50,9 +50,7 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
     const callbacks = (restartsCallbacks ? [] : (body?.timedWrites ?? [])).flatMap(({ timer: span, write: at }) =>
       writes.filter((write) => contains(at, write.span)).map((write) => ({ timer: undefined, span, write })),
     );
-    return callbacks
-      .filter(({ span }) => !repeated.some((start) => contains(start, span) && contains(span, start)))
-      .slice(0, 1);
+    return callbacks.filter(({ span }) => !repeated.some((start) => isSameSpan(start, span))).slice(0, 1);
   });
   return [...new Map(lost.map((timer) => [JSON.stringify(timer.span), timer])).values()];
 }

@@ -15,7 +15,7 @@
  */
 import type { Condition } from "../../model/effect.ts";
 import { sameOperator } from "../../model/operator.ts";
-import { contains } from "../../model/span.ts";
+import { isSameSpan } from "../../model/span.ts";
 import { argumentsOf, sameTerm, type Term } from "../../model/term.ts";
 
 /** Tests whether two guards exclude each other. Both effects must be outside loops. */
@@ -37,7 +37,7 @@ function areBranches(a: Condition, b: Condition): boolean {
  * be called twice.
  */
 export function isSameCondition(a: Condition, b: Condition): boolean {
-  return contains(a.span, b.span) && contains(b.span, a.span) && isSameValue(a.term, b.term);
+  return isSameSpan(a.span, b.span) && isSameValue(a.term, b.term);
 }
 
 /** Compares terms, and identifies each read by the object identity of its cell. */

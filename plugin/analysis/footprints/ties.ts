@@ -24,8 +24,9 @@ export interface Tie {
 
 /** Returns one tie for each shared field. Two writes are the clearest, and are preferred to a write and a read. */
 export function findTies(moved: readonly Footprint[], staying: readonly Footprint[]): readonly Tie[] {
+  const sides = [moved, staying].map((footprints) => footprints.flatMap(({ accesses }) => accesses));
   return [...new Set(moved.flatMap(stateFields))].flatMap((field) => {
-    const [own, other] = [clearestAccess(moved, field), clearestAccess(staying, field)];
+    const [own, other] = sides.map((accesses) => clearestAccess(accesses, field));
     if (own === undefined || other === undefined) return [];
     return own.write === undefined && other.write === undefined ? [] : [{ moved: own, staying: other }];
   });
@@ -47,8 +48,9 @@ export function onlyUpdates(handler: Handler | undefined, field: string): boolea
   return users.length > 0 && users.every((effect) => effect.kind === "write" && effect.cell.field === field);
 }
 
-function clearestAccess(footprints: readonly Footprint[], field: string): StateAccess | undefined {
-  const accesses = footprints.flatMap((footprint) => footprint.accesses).filter(({ cell }) => cell.field === field);
+/** Finds a write of the field, or else a read. */
+export function clearestAccess(all: readonly StateAccess[], field: string): StateAccess | undefined {
+  const accesses = all.filter(({ cell }) => cell.field === field);
   return accesses.find(({ write }) => write !== undefined) ?? accesses[0];
 }
 

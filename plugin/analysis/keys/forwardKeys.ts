@@ -15,6 +15,7 @@ import { isDeepStrictEqual } from "node:util";
 import { columnsOf, type Forward, type KeySegment } from "../../model/component.ts";
 import { tupleOf } from "../../model/comprehension.ts";
 import type { LocalUse } from "../../model/effect.ts";
+import { beginsWith } from "../../model/lists.ts";
 import { seesPayload, type Handler, findColumn } from "../../model/protocol.ts";
 import type { Primitive, Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
@@ -67,7 +68,7 @@ function occurrencesIn(
 ): readonly { readonly term: Term; readonly path: readonly string[] }[] {
   if (isDeepStrictEqual(keySegmentOf(term), segment)) return [{ term, path }];
   if (term.kind === "payload" && segment.kind === "column") {
-    const encloses = term.path.every((step, i) => step === segment.path[i]);
+    const encloses = beginsWith(segment.path, term.path);
     const below = segment.path.slice(term.path.length);
     return encloses ? [{ term: { kind: "payload", path: segment.path }, path: [...path, ...below] }] : [];
   }
@@ -87,7 +88,7 @@ function isCarried({ columns, value }: LocalUse, [column]: readonly string[]): b
 
 function columnReaches(handler: Handler, forward: Captures, path: readonly string[]): boolean {
   const isCaptured = forward.live.some(({ binding, term }) => {
-    if (term?.kind === "payload") return term.path.every((segment, i) => segment === path[i]);
+    if (term?.kind === "payload") return beginsWith(path, term.path);
     return binding === "payload";
   });
   // A forward also has a column for each computed value that it carries.

@@ -9,7 +9,7 @@
  */
 import type { Effect } from "../../model/effect.ts";
 import { isOneOf } from "../../model/operator.ts";
-import { type Handler, effectsIn, findColumn } from "../../model/protocol.ts";
+import { type Handler, effectsIn, findColumn, writesIn } from "../../model/protocol.ts";
 import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { narrowness, type KeyTerm, type RouteTerm } from "./keyTerms.ts";
 
@@ -42,8 +42,7 @@ export function isCompared(handler: Handler, key: Term): boolean {
 
 /** A column that keys state probably has many values. */
 function keysState(handler: Handler, key: RouteTerm): boolean {
-  const writes = effectsIn(handler).filter((effect) => effect.kind === "write");
-  const cells = [...(handler.body?.reads ?? []), ...writes].map(({ cell }) => cell);
+  const cells = [...(handler.body?.reads ?? []), ...writesIn(handler)].map(({ cell }) => cell);
   return cells.some(({ keys: [first] }) => first !== undefined && sameTerm(first, key));
 }
 

@@ -18,16 +18,11 @@ export function describeSensitivity(
   { role, writes, handlers }: ComponentView,
   rules: readonly GuardedEffect[],
 ): readonly string[] {
-  const kindsByLocation = new Map<string, Set<string>>();
-  for (const { effect, update } of writes) {
-    const name = printLocation(locationOf(role, effect.cell));
-    const kinds = kindsByLocation.get(name) ?? new Set();
-    kindsByLocation.set(name, kinds.add(update.kind));
-  }
+  const byLocation = Map.groupBy(writes, ({ effect }) => printLocation(locationOf(role, effect.cell)));
   const byUpdate = new Map<string, readonly string[]>();
-  for (const [name, kinds] of kindsByLocation) {
-    const hasNested = [...kindsByLocation.keys()].some((other) => other !== name && other.startsWith(name));
-    const update = describeUpdate(kinds, hasNested);
+  for (const [name, own] of byLocation) {
+    const hasNested = byLocation.keys().some((other) => other !== name && other.startsWith(name));
+    const update = describeUpdate(new Set(own.map((write) => write.update.kind)), hasNested);
     if (update !== undefined) byUpdate.set(update, [...(byUpdate.get(update) ?? []), name]);
   }
   const updates = [...byUpdate].map(([update, locations]) => `Writes to ${names(locations)} ${update}`);

@@ -16,7 +16,7 @@
 import type { Component } from "../../model/component.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import { sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { type Handler, type Protocol, type Role, isAsked, sendsIn } from "../../model/protocol.ts";
 import { receiversOf } from "../../model/variants.ts";
 import { productOf } from "./messages.ts";
 
@@ -41,7 +41,7 @@ export function findAlternation({
         if (!beginsRound(component, wide.handler) || beginsRound(component, keyed.handler)) continue;
         const sharesLoop = wide.send.iterations?.some((loop) => keyed.send.iterations?.includes(loop)) === true;
         // A loop of requests usually awaits each reply, and then needs no fence.
-        const areRequests = [wide, keyed].every(({ handler }) => "replies" in handler.trigger);
+        const areRequests = [wide, keyed].every(({ handler }) => isAsked(handler));
         if (sharesLoop && !areRequests) return { wide: wide.send, keyed: keyed.send };
       }
     }

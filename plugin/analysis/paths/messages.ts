@@ -11,14 +11,15 @@
  */
 import type { SendEffect } from "../../model/effect.ts";
 import {
-  activeRoles,
-  externalOption,
-  findRole,
-  isFifo,
-  sendsIn,
   type Handler,
   type Protocol,
   type Role,
+  activeRoles,
+  externalOption,
+  findRole,
+  isAsked,
+  isFifo,
+  sendsIn,
 } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
@@ -72,10 +73,6 @@ export function orderingOfOutput(protocol: Protocol, output: OutgoingMessage): O
   const askers = output.kind === "send" ? [output.handler] : targets.map(({ handler }) => handler);
   if (askers.some((asker) => orderedHandlers(protocol).has(asker))) return "follows";
   return output.kind === "send" && sequencedHandlers(protocol).has(output.handler) ? "sequenced" : "none";
-}
-
-function isAsked({ trigger }: Handler): boolean {
-  return trigger.kind === "message" && trigger.replies === true;
 }
 
 function isOneWay(handler: Handler): boolean {

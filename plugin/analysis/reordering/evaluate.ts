@@ -14,9 +14,9 @@ import {
   type LoopVariable,
 } from "../../model/comprehension.ts";
 import { operatorId } from "../../model/operator.ts";
-import { memoise, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { type Cell, type PureTerm, type Term, memoise, sameTerm, subterms, termsWithin } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
-import { operationOf, type Pure } from "./operations.ts";
+import { operationOf } from "./operations.ts";
 import {
   containerOf,
   elementsOf,
@@ -124,7 +124,7 @@ function read(cell: Cell, scope: TrialScope): ConcreteValue {
 }
 
 /** Parses an application once, because the trials evaluate it thousands of times. */
-const applicationOf = memoise((term: Pure): ((scope: TrialScope) => ConcreteValue) => {
+const applicationOf = memoise((term: PureTerm): ((scope: TrialScope) => ConcreteValue) => {
   const { op, args, means } = term;
   const [first, second, third] = args;
   if (first !== undefined && second !== undefined) {
@@ -156,7 +156,7 @@ const applicationOf = memoise((term: Pure): ((scope: TrialScope) => ConcreteValu
 });
 
 /** Lists the variables in a quantifier's condition that range over its source, outermost first. */
-const variablesOf = memoise(({ args: [source, ...condition] }: Pure): readonly LoopVariable[] => {
+const variablesOf = memoise(({ args: [source, ...condition] }: PureTerm): readonly LoopVariable[] => {
   const isSource = (of: Term): boolean => {
     if (source === undefined) return false;
     if (of === source) return true;
@@ -168,7 +168,7 @@ const variablesOf = memoise(({ args: [source, ...condition] }: Pure): readonly L
     .sort((a, b) => a.loop - b.loop);
 });
 
-function some(term: Pure, source: Term, condition: Term, scope: TrialScope): boolean {
+function some(term: PureTerm, source: Term, condition: Term, scope: TrialScope): boolean {
   const loop = variablesOf(term).find((variable) => !scope.variables.has(variable.loop))?.loop ?? -1;
   let found = false;
   iterate({ kind: "element", loop, of: source }, scope, () => {

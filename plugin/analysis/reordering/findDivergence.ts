@@ -150,19 +150,10 @@ function drawInputs(trial: Trial, random: Random, handlers: readonly Handler[], 
     ]);
     if (handler.identifiedBy !== undefined)
       facts.push([`${handler.name} ${print(valueIn(trial, input, handler.identifiedBy))}`, String(number)]);
-    const contradiction = recordFacts(known, facts);
-    if (contradiction === undefined) inputs.push(input);
+    // Facts are recorded up to the first that contradicts a known one.
+    if (facts.every(([key, value]) => cached(known, key, () => value) === value)) inputs.push(input);
   }
   return inputs;
-}
-
-/** Records facts up to the first that contradicts a known one, and returns the key of that fact. */
-function recordFacts(known: Map<string, string>, facts: readonly (readonly [string, string])[]): string | undefined {
-  for (const [key, value] of facts) {
-    const recorded = cached(known, key, () => value);
-    if (recorded !== value) return key;
-  }
-  return undefined;
 }
 
 function valueIn({ world, meter, initial }: Trial, message: TrialMessage, term: Term): ConcreteValue {

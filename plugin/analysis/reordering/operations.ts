@@ -13,7 +13,7 @@
  */
 import { entryFor, isOneOf, MATH_FUNCTIONS, operatorId, type OperatorTable } from "../../model/operator.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Term } from "../../model/term.ts";
+import type { PureTerm } from "../../model/term.ts";
 import {
   elementsOf,
   get,
@@ -27,7 +27,6 @@ import {
 } from "./values.ts";
 import type { TrialWorld } from "./world.ts";
 
-export type Pure = Extract<Term, { readonly kind: "pure" }>;
 type Operation = (args: readonly ConcreteValue[], world: TrialWorld) => ConcreteValue;
 
 /** The operators coerce their operands as JavaScript does, whatever these types say. */
@@ -101,7 +100,7 @@ const MATH: OperatorTable<(...args: number[]) => number> = {
 };
 
 /** Returns the function that a term applies to the values of its arguments. */
-export function operationOf(term: Pure): Operation {
+export function operationOf(term: PureTerm): Operation {
   const { op, args, injective, gives } = term;
   const { length } = args;
   const known = entryFor([{}, WITH_ONE_ARGUMENT, WITH_TWO_ARGUMENTS][length] ?? {}, op);

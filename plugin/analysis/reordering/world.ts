@@ -10,6 +10,7 @@
  *
  * One world may draw the senders and `m.id` from "1" and "2", set `quorum` to 2, and let `digest` map both ids to "1".
  */
+import { beginsWith } from "../../model/lists.ts";
 import { cached, lookUp } from "../../model/lookUp.ts";
 import type { Column, Shape } from "../../model/protocol.ts";
 import type { Primitive, Term } from "../../model/term.ts";
@@ -111,9 +112,7 @@ export class TrialWorld {
 
   /** Draws the part of a message at `path`. */
   payload(columns: readonly Column[], path: readonly string[] = []): ConcreteValue {
-    const inside = columns.filter(
-      (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
-    );
+    const inside = columns.filter((column) => column.path.length === path.length + 1 && beginsWith(column.path, path));
     if (inside.length === 0) return this.#random(4) === 0 ? null : this.#scalar(path.join("."), undefined);
     const declared = inside.flatMap((column) => {
       const value = this.#column(columns, column);

@@ -18,7 +18,7 @@ import { holdersOf } from "../../analysis/keys/forwardKeys.ts";
 import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { type Component, type Forward, type KeySegment } from "../../model/component.ts";
-import { distinct, samePath } from "../../model/lists.ts";
+import { beginsWith, distinct, samePath } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { operatorId } from "../../model/operator.ts";
 import { findHandler, reservedNames, type Role } from "../../model/protocol.ts";
@@ -66,7 +66,7 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
     if (held.length > 0) return held.map(({ path }) => path);
     if (segment.kind === "applied") return [operatorId(segment), ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
-    const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));
+    const holders = carriers.filter(([, prefix]) => beginsWith(segment.path, prefix));
     const paths = holders.map(([variable, prefix]) => [...variable, ...segment.path.slice(prefix.length)]);
     // Each read of `entry.key` has a column of its own.
     return paths.length === 0 ? name : distinct(paths, samePath);

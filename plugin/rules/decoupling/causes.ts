@@ -61,17 +61,17 @@ function upstreamOf({ others }: DecouplingStep, component: OtherComponent): read
 
 /** Closes a set of handlers under conflict order (a common field) and channel order (both are `@Fifo`). */
 export function followersOf(view: Role, found: ReadonlySet<string>): readonly string[] {
-  const uses = (name: string): ReadonlySet<string> => {
+  const uses = (name: string): readonly string[] => {
     const handler = findHandler(view, name);
-    const footprint = handler === undefined ? undefined : inferFootprint(view, handler);
-    if (footprint === undefined) return new Set();
-    return new Set(footprint.opaque.length > 0 ? view.fields.map((field) => field.name) : stateFields(footprint));
+    if (handler === undefined) return [];
+    const footprint = inferFootprint(view, handler);
+    return footprint.opaque.length > 0 ? view.fields.map((field) => field.name) : stateFields(footprint);
   };
-  const known = new Set([...found].flatMap((name) => [...uses(name)]));
+  const known = new Set([...found].flatMap(uses));
   const ordered = view.handlers.filter(isFifo).map(({ name }) => name);
   const reached = new Set([...found, ...(ordered.some((name) => found.has(name)) ? ordered : [])]);
   const more = view.handlers
     .map(({ name }) => name)
-    .filter((name) => reached.has(name) || [...uses(name)].some((field) => known.has(field)));
+    .filter((name) => reached.has(name) || uses(name).some((field) => known.has(field)));
   return more.length === found.size ? more : followersOf(view, new Set(more));
 }

@@ -37,6 +37,7 @@ import { spansOf } from "../../analysis/footprints/regionReads.ts";
 import { initialValuesAt } from "../../analysis/monotonicity/terms/initialValues.ts";
 import type { Forward } from "../../model/component.ts";
 import type { Condition, Region, WriteEffect } from "../../model/effect.ts";
+import { beginsWith } from "../../model/lists.ts";
 import { entryFor, type Operator, type OperatorTable } from "../../model/operator.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
@@ -138,7 +139,7 @@ function locateInForward(live: SplitSlice["slice"]["live"], value: Term): Forwar
     if (term !== undefined && sameTerm(term, value)) return { name, path: [] };
     if (term?.kind !== "payload" || value.kind !== "payload") continue;
     const rest = value.path.slice(term.path.length);
-    const isPrefix = term.path.every((segment, i) => segment === value.path[i]);
+    const isPrefix = beginsWith(value.path, term.path);
     if (isPrefix && (columns === undefined || columns.includes(rest[0] ?? ""))) return { name, path: rest };
   }
   return undefined;

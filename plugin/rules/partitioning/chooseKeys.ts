@@ -29,6 +29,7 @@ import { inAnyHandler } from "../../analysis/dependencies/routeFunctions.ts";
 import { isCompared, narrownessInUse, rankByCardinality } from "../../analysis/keys/keyRanking.ts";
 import { findCombinedAccess } from "../../analysis/footprints/combinedAccesses.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
+import { distinct } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Draw, Forward } from "../../model/component.ts";
 import {
@@ -233,8 +234,8 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   };
   const routesAlike = (a: KeyPolicy, b: KeyPolicy): boolean =>
     Object.entries(a.keys).every(([name, key]) => hasKey(b, name, key));
-  const distinct = best.filter((policy, i) => best.findIndex((other) => routesAlike(policy, other)) === i);
-  return { policies: narrownessOf(step, first) < NARROW ? [first] : distinct, blockers: [] };
+
+  return { policies: narrownessOf(step, first) < NARROW ? [first] : distinct(best, routesAlike), blockers: [] };
 }
 
 /**

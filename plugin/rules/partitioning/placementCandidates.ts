@@ -16,6 +16,7 @@ import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { placementsOf, type StatePlacement } from "../../analysis/replication/placeState.ts";
 import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import type { PartitioningStep } from "../rule.ts";
@@ -59,9 +60,7 @@ function lazyCandidatesOf(step: PartitioningStep): LazyCandidates {
   const prepared = memoise((placement: StatePlacement) =>
     prepareCandidate(step, { ...placement, state: { ...placement.state, isAnyOrder } }),
   );
-  const found = known.get(id) ?? placementsOf(step.role, step.handlers).map((placement) => () => prepared(placement));
-  known.set(id, found);
-  return found;
+  return cached(known, id, () => placementsOf(step.role, step.handlers).map((placement) => () => prepared(placement)));
 }
 
 function prepareCandidate(step: PartitioningStep, placement: StatePlacement): PlacementCandidate | undefined {

@@ -19,7 +19,7 @@
  *     @On() ask(m: { id: string }) { if (this.names.has(m.id)) this.log.noted({ id: this.names.get(m.id)! }); }
  */
 import type { Access, Condition, Effect } from "../../../model/effect.ts";
-import { loopOf } from "../../../model/comprehension.ts";
+import { type LoopVariable, loopOf } from "../../../model/comprehension.ts";
 import type { Exact } from "../../../model/exact.ts";
 import { isOneOf } from "../../../model/operator.ts";
 import type { Handler, Role } from "../../../model/protocol.ts";
@@ -57,7 +57,7 @@ function substituteIn(component: ComponentView, view: HandlerView): Handler {
   const all = body.effects.flatMap(termsOf).flatMap((term) => termsWithin(term));
   const effects = view.effects.map((guarded): Effect => {
     const within = termsOf(guarded.effect).flatMap((term) => termsWithin(term));
-    const loops = new Map<Condition, Member>();
+    const loops = new Map<Condition, LoopVariable>();
     for (const condition of guarded.effect.guard) {
       const member = memberOfLoop(component, guarded.effect, condition, all, within);
       if (member !== undefined) loops.set(condition, member);
@@ -123,8 +123,6 @@ function keepsTests(term: Term): boolean {
     : isOneOf(term.op, ["!", "&&", "||", "??", "?:", "Boolean"]);
 }
 
-type Member = Extract<Term, { readonly kind: "element" }>;
-
 /**
  * Returns the variable of a loop over a set or map, unless the effect could reveal the order of the iterations.
  *
@@ -137,14 +135,14 @@ function memberOfLoop(
   { term, ofLoop, negated }: Condition,
   all: readonly Term[],
   within: readonly Term[],
-): Member | undefined {
+): LoopVariable | undefined {
   if (ofLoop !== true || negated || term.kind !== "read") return undefined;
   const { cell } = term;
   const { kind } = shapeAt(role, cell) ?? {};
   const isSetOrMap = kind === "set" || kind === "map";
   if (!isSetOrMap || cell.keys.some(readsState)) return undefined;
   const readsCollection = (source: Term): boolean => source.kind === "read" && source.cell === cell;
-  const variables = all.filter((part): part is Member => part.kind === "element" && readsCollection(part.of));
+  const variables = all.filter((part): part is LoopVariable => part.kind === "element" && readsCollection(part.of));
   const [variable] = variables;
   if (variable === undefined) return undefined;
   const isOnlyLoop =

@@ -17,7 +17,7 @@ import {
   type StateAccess,
 } from "../../../analysis/footprints/inferFootprints.ts";
 import { findFlow, pathOf, type Flow } from "../../../analysis/footprints/flows.ts";
-import { findCompanions } from "../../../analysis/footprints/ties.ts";
+import { clearestAccess, findCompanions } from "../../../analysis/footprints/ties.ts";
 import { findBlockerOfRead } from "../../../analysis/slicing/inferSlices.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, PlanEdit } from "../../../diagnostics/diagnostic.ts";
@@ -44,7 +44,7 @@ export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[
       const fragment = fragments.find((moved) => moved.handler === handler);
       const stays = (id: number): boolean => fragment?.effects.includes(id) !== true;
       const access = accessesIn(step.role, handler, stays).find(({ cell }) => step.owned.includes(cell.field));
-      const other = access === undefined ? undefined : findWriter([...sliced, ...moved], access.cell.field);
+      const other = access === undefined ? undefined : clearestAccess([...sliced, ...moved], access.cell.field);
       if (access === undefined || other === undefined) return [];
       const request = (fragment ?? fragments[0] ?? step.handlers[0])?.request;
       return [refuse(step, { offending: access, here: name, other, there: step.component, request }, stays)];
@@ -78,7 +78,7 @@ export function refuseDependentComponents(step: DecouplingStep, split: Split): r
     const fields = new Set(sending.map(({ cell }) => cell.field));
     return [...fields].flatMap((field) => {
       const offending = sending.find(({ cell }) => cell.field === field);
-      const other = findWriter(receiving, field);
+      const other = clearestAccess(receiving, field);
       if (offending === undefined || other === undefined) return [];
       const blocked = refuseStayingRead(step, split, offending);
       if (blocked !== undefined) return [blocked];
@@ -107,12 +107,6 @@ function accessesOf(split: Split, { role }: SplitComponent): readonly StateAcces
   return role.handlers.flatMap((handler) =>
     inferFootprint(role, handler).accesses.map((access) => ({ ...access, handler: originalOf(split, access.handler) })),
   );
-}
-
-/** Finds a write of the field, or else a read. */
-function findWriter(accesses: readonly StateAccess[], field: string): StateAccess | undefined {
-  const uses = accesses.filter(({ cell }) => cell.field === field);
-  return uses.find(({ write }) => write !== undefined) ?? uses[0];
 }
 
 interface Dependence {

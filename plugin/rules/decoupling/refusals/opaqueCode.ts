@@ -10,6 +10,7 @@
  *
  *     @On() put(m: { id: string }) { Reflect.set(this, m.id, 0); }
  */
+import { distinct } from "../../../model/lists.ts";
 import { reasonParts } from "../../../model/reason.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";
@@ -37,10 +38,8 @@ export function refuseOpaque(
     const [why] = opaque.opaque;
     return why === undefined || user === undefined ? [] : [{ opaque, user, why }];
   });
-  const distinct = conflicts.filter(
-    ({ why }, i) => conflicts.findIndex((conflict) => contains(conflict.why.span, why.span)) === i,
-  );
-  return distinct.map(({ opaque, user, why }) => {
+  const outermost = distinct(conflicts, (inner, outer) => contains(outer.why.span, inner.why.span));
+  return outermost.map(({ opaque, user, why }) => {
     const declaration = findHandler(step.role, user.handler);
     const field = user.uses[0] ?? user.accesses[0]?.cell.field ?? user.methods?.[0];
     const state = field === undefined ? "the state" : `\`${field}\``;

@@ -13,7 +13,7 @@ import { isDurable } from "../../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Effect } from "../../../model/effect.ts";
-import { effectsIn, findHandler, type Handler, type Role } from "../../../model/protocol.ts";
+import { type Handler, type Role, effectsIn, findHandler, movedEffects } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
@@ -100,8 +100,7 @@ export function refuseDividedRecord(step: DecouplingStep, split: Split): readonl
 
 /** Finds the first durable write or append in a slice. */
 function durableEffectOf({ role }: DecouplingStep, { handler, slice }: SplitSlice): Effect | undefined {
-  const effects = findHandler(role, handler)?.body?.effects ?? [];
-  return effects.find((effect) => slice.effects.includes(effect.id) && isDurable(role, effect));
+  return movedEffects(role, { handler, effects: slice.effects }).find((effect) => isDurable(role, effect));
 }
 
 /** Finds an access of the handler to a field outside `owned`. */

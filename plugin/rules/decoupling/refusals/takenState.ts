@@ -10,6 +10,7 @@
  *     @On() give(m: object, from: Ref<Client>) { this.total += 10; from.got({ n: this.total }); }
  */
 import { accessesBy } from "../../../analysis/footprints/inferFootprints.ts";
+import { clearestAccess } from "../../../analysis/footprints/ties.ts";
 import { withEarlierStep } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
@@ -27,8 +28,7 @@ export function withTakenState(step: DecouplingStep, named: readonly string[], r
     .map(({ cell }) => cell.field)
     .filter((field) => step.owned.includes(field) && !named.includes(field));
   const moved = handlers.flatMap(({ handler }) => accessesBy(role, handler));
-  const uses = moved.filter(({ cell }) => cell.field === concerned[0]);
-  const taker = uses.find(({ write }) => write !== undefined) ?? uses[0];
+  const taker = concerned[0] === undefined ? undefined : clearestAccess(moved, concerned[0]);
   if (taker === undefined) return refusal;
   const what = `\`${taker.handler}\` ${verbOf(taker)} \`${taker.cell.field}\`, which therefore moves to \`${component}\``;
   return withEarlierStep(refusal, { what, span: taker.span });

@@ -154,13 +154,10 @@ export function refuseTiedCollector(request: RequestedComponent, main: string, c
 }
 
 function byLine(all: readonly StateAccess[]): readonly { span: Span; accesses: readonly StateAccess[] }[] {
-  const lineOf = ({ span }: StateAccess): string => `${String(span.line)}:${span.file}`;
-  return distinctBy(all, lineOf)
+  const lines = Map.groupBy(all, ({ span }) => `${String(span.line)}:${span.file}`);
+  return [...lines.values()]
     .slice(0, MAX_SPANS)
-    .map((first) => {
-      const accesses = all.filter((access) => lineOf(access) === lineOf(first));
-      return { span: accesses.map(({ span }) => span).reduce(spanning), accesses };
-    });
+    .map((accesses) => ({ span: accesses.map(({ span }) => span).reduce(spanning), accesses }));
 }
 
 function describe(accesses: readonly StateAccess[]): string {

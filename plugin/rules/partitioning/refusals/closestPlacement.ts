@@ -18,7 +18,7 @@ import { placementsOf, isKeyless, type StatePlacement } from "../../../analysis/
 import { checkReplicated } from "../../../analysis/replication/replicatedHandler.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { distinctBy } from "../../../model/lists.ts";
-import { effectsIn, type Handler } from "../../../model/protocol.ts";
+import { type Handler, effectsIn, isAsked } from "../../../model/protocol.ts";
 import { refusePlacement, refuseReplication, refuseSealing } from "./replicationRefusals.ts";
 import type { SealBlocker } from "../sealing.ts";
 import { partitionByKeys } from "../partitionByKeys.ts";
@@ -47,11 +47,7 @@ export function refuseClosest(step: PartitioningStep, rule: string, check: Check
 
 /** Finds the first placement that the author probably had in mind, and whose keyed handlers are legal. */
 export function findIntended(step: PartitioningStep, check: Check): CheckedPlacement | undefined {
-  for (const candidate of candidatesOf(step)) {
-    const checked = looksIntended(candidate) ? check(candidate) : undefined;
-    if (checked !== undefined) return checked;
-  }
-  return undefined;
+  return candidatesOf(step).filter(looksIntended).map(check).find(Boolean);
 }
 
 /** Words the blockers of a placement, apart from those that follow from others. At least one remains, if there is any. */
@@ -97,7 +93,7 @@ function looksIntended(candidate: PlacementCandidate): boolean {
 function misusesCollection({ replicas, state }: StatePlacement, check: CheckedHandler): boolean {
   const writesCollection = (effect: Effect): boolean =>
     effect.kind === "write" && replicas.has(effect.cell.field) && !isKeyless(state.role, effect.cell.field);
-  return effectsIn(check.handler).some(writesCollection) && (isTiedToKey(check) || isRequest(check.handler));
+  return effectsIn(check.handler).some(writesCollection) && (isTiedToKey(check) || isAsked(check.handler));
 }
 
 /** Tests whether a handler has the shape of a sweep, a listing or a change of settings. */
@@ -108,7 +104,7 @@ function looksReplicated(placement: StatePlacement, check: CheckedHandler): bool
   if (blockers.length === 1 && updatesCurrentEntry(placement, handler)) return true;
   if (handler.trigger.kind === "every") return hasBlocker(check, "input", "throws", "opaque");
   if (handler.trigger.kind !== "message") return false;
-  return placement.replicas.size > 0 || isRequest(handler) || hasBlocker(check, "opaque");
+  return placement.replicas.size > 0 || isAsked(handler) || hasBlocker(check, "opaque");
 }
 
 function updatesCurrentEntry({ state }: StatePlacement, handler: Handler): boolean {
@@ -121,10 +117,6 @@ function updatesCurrentEntry({ state }: StatePlacement, handler: Handler): boole
 
 function hasBlocker({ blockers }: CheckedHandler, ...kinds: readonly ReplicationProblem["kind"][]): boolean {
   return blockers.some(({ reason }) => kinds.includes(reason.kind));
-}
-
-function isRequest({ trigger }: Handler): boolean {
-  return trigger.kind === "message" && trigger.replies === true;
 }
 
 /**

@@ -12,6 +12,7 @@
 import { unexportedIn } from "../../../analysis/dependencies/printableKey.ts";
 import { findRoutingProblem, isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../../analysis/quote.ts";
+import { beginsWith } from "../../../model/lists.ts";
 import { findColumn, findHandler, writesTo, type Handler } from "../../../model/protocol.ts";
 import { cellsRead, subterms, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -147,7 +148,7 @@ function helpForStoredKey(field: string, key: Term, route: Term | undefined, han
 function columnLike(handler: Handler, key: Term, route: Term | undefined): Term | undefined {
   if (key.kind !== "read") return undefined;
   const isRoute = (term: Term): boolean =>
-    term.kind === "payload" && route?.kind === "payload" && term.path.every((name, i) => name === route.path[i]);
+    term.kind === "payload" && route?.kind === "payload" && beginsWith(route.path, term.path);
   const isStored = writesTo(handler, key.cell.field).some(
     ({ cell, value }) => cell.keys.length === key.cell.keys.length && value !== undefined && isRoute(value),
   );

@@ -50,7 +50,7 @@ export function* findEntryBlockers({ name, body }: Handler, state: PartitionedSt
     const { span } = effect;
     const own = effect.id < listed ? around(effect) : loops;
     const cell = inferEffectFootprint(effect).writes;
-    if (own.length === 0) yield { span, problem: { kind: "outside-loop", effect } };
+    if (own.length === 0) yield { span, problem: { kind: "outside-loop" } };
     else if (cell !== undefined && !(state.fields.has(cell.field) && isOwn(cell, own))) yield blame(cell, span, "set");
   }
   const isPartitioned = ({ field }: Cell): boolean => state.fields.has(field);

@@ -43,7 +43,7 @@ export type PlacementBlocker =
   | { readonly kind: "two-ways"; readonly access: StateAccess; readonly other: string; readonly span: Span }
   | { readonly kind: "initial-entries"; readonly field: string; readonly isKnown: boolean; readonly span: Span }
   /** A recovery handler writes a replica, or has an effect that belongs to no entry. */
-  | { readonly kind: "recovery"; readonly handler: Handler; readonly effect: Effect; readonly span: Span }
+  | { readonly kind: "recovery"; readonly handler: Handler; readonly span: Span }
   | {
       readonly kind: "forwards" | "one-shot" | "start" | "timer" | "ordered-send";
       readonly handler: Handler;
@@ -166,7 +166,7 @@ function recovering({ replicas, state, others }: StatePlacement): readonly Place
     .flatMap((handler) =>
       (handler.body?.effects ?? [])
         .filter((effect) => writesReplica(effect) || !isInLoopOverEntries(effect))
-        .map((effect): PlacementBlocker => ({ kind: "recovery", handler, effect, span: effect.span })),
+        .map((effect): PlacementBlocker => ({ kind: "recovery", handler, span: effect.span })),
     );
 }
 

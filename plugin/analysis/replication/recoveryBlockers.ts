@@ -46,11 +46,11 @@ export type RecoveryProblem =
   /** The access involves an entry other than that of the current iteration, or all entries at once. */
   | { readonly kind: "other-entry"; readonly access: StateAccess }
   /** The effect belongs to no entry, so every partition would perform it. */
-  | { readonly kind: "outside-loop"; readonly effect: Effect }
+  | { readonly kind: "outside-loop" }
   /** The effect happens for each pair of entries, which may be on different partitions. */
-  | { readonly kind: "pairs"; readonly effect: Effect }
+  | { readonly kind: "pairs" }
   /** The effect is durable, and a crash could leave it applied on some partitions only. */
-  | { readonly kind: "writes"; readonly effect: Effect }
+  | { readonly kind: "writes" }
   /** The field may have initial entries, which every partition would have. */
   | { readonly kind: "initial-entries"; readonly field: string; readonly isKnown: boolean }
   /** The effect depends on other iterations of the loop. */
@@ -113,7 +113,7 @@ function checkRecovery(
     if (!fits) return found(access.span, { kind: "other-entry", access });
   }
   for (const effect of body.effects) {
-    const reason = checkEffect(effect) ?? (isDurable(role, effect) ? { kind: "writes" as const, effect } : undefined);
+    const reason = checkEffect(effect) ?? (isDurable(role, effect) ? { kind: "writes" as const } : undefined);
     if (reason !== undefined) return found(effect.span, reason);
   }
   return undefined;
@@ -161,8 +161,8 @@ function checkEffect(effect: Effect): RecoveryProblem | undefined {
     !negated && term.kind === "read" && isWhole(term.cell) ? [term.cell] : [],
   );
   const [own, other] = loops;
-  if (own === undefined) return { kind: "outside-loop", effect };
-  if (other !== undefined) return { kind: "pairs", effect };
+  if (own === undefined) return { kind: "outside-loop" };
+  if (other !== undefined) return { kind: "pairs" };
   const guards = effect.guard.flatMap(({ term }) => (term.kind === "read" && term.cell === own ? [] : [term]));
   const operands = observedTermsOf({ ...effect, guard: [] });
   const wrong = [...guards, ...operands].flatMap((term) => crossIterationReasons(term, own))[0];

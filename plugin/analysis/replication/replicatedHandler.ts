@@ -19,7 +19,7 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { findStateField, isFifo, memberOfField, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { literal, sameTerm, termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
+import { type Cell, type Term, literal, sameTerm, termsWithin } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
@@ -50,7 +50,7 @@ export type ReplicationProblem =
   /** The handler accesses a single entry by key, although `write` requires it to run on all partitions. */
   | { readonly kind: "keyed"; readonly access: StateAccess; readonly write: StateAccess | undefined }
   /** A write to a replica depends on partitioned state. */
-  | { readonly kind: "replica-from-entries"; readonly effect: Effect }
+  | { readonly kind: "replica-from-entries" }
   /** A write to an entry is not independent of the other entries. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
   /**
@@ -58,15 +58,15 @@ export type ReplicationProblem =
    */
   | { readonly kind: "unclear-entry"; readonly effect: Effect; readonly value: Span }
   /** A column of the payload aggregates entries other than by union. */
-  | { readonly kind: "not-a-union"; readonly effect: SendEffect }
+  | { readonly kind: "not-a-union" }
   /** The guard or the destination of a send depends on partitioned state. */
-  | { readonly kind: "sent-by-entries"; readonly effect: SendEffect }
+  | { readonly kind: "sent-by-entries" }
   | { readonly kind: "throws"; readonly site: ThrowSite }
-  | { readonly kind: "journal" | "timer"; readonly effect: Effect }
+  | { readonly kind: "journal" | "timer" }
   /** Two sends of the same message need different treatments. */
   | { readonly kind: "two-ways"; readonly effect: SendEffect }
   | { readonly kind: "opaque"; readonly why: Reason }
-  | { readonly kind: "input"; readonly input: Input }
+  | { readonly kind: "input" }
   /** The iterations of a recovery or periodic handler are no handlers of their keys. */
   | { readonly kind: "per-entry"; readonly problem: EntryBlocker["problem"] }
   | { readonly kind: "fifo" };
@@ -103,7 +103,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
   const effect = handler.body?.effects.find(({ kind }) => kind === "append");
   return effect === undefined
     ? { sends: {}, sealed: [], blockers: [], isPerEntry: true }
-    : blocked(effect.span, { kind: "journal", effect });
+    : blocked(effect.span, { kind: "journal" });
 }
 
 function blockedBy(handler: string, span: Span, reason: ReplicationProblem): ReplicationCheck {
@@ -165,7 +165,7 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const blockers: ReplicationBlocker[] = [];
   if (body === undefined) return { sends: {}, sealed: [], blockers };
   const input = body.inputs?.find((site) => !isWallClock(site));
-  if (input !== undefined) return { sends: {}, sealed: [], blockers: [found(input.span, { kind: "input", input })] };
+  if (input !== undefined) return { sends: {}, sealed: [], blockers: [found(input.span, { kind: "input" })] };
   const sent: { readonly effect: SendEffect; readonly as: ReplicatedSend }[] = [];
   const sealed: SealedSend[] = [];
   for (const effect of body.effects) {
@@ -248,11 +248,11 @@ export function isKeyed({ field, keys }: Cell, state: PartitionedState): boolean
 function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedState): ReplicationProblem | undefined {
   switch (effect.kind) {
     case "append":
-      return { kind: "journal", effect };
+      return { kind: "journal" };
     case "timer": {
       const loop = loopAround(effect, state);
       const isOwn = loop !== undefined && effect.key !== undefined && isOwnKey(effect.key, loop, state);
-      return isOwn ? undefined : { kind: "timer", effect };
+      return isOwn ? undefined : { kind: "timer" };
     }
     case "write":
       return checkWrite(effect, state);
@@ -265,10 +265,10 @@ function checkWrite(effect: WriteEffect, state: PartitionedState): ReplicationPr
     // Each partition performs the write, which only for `this.hits = 0` gives the sum its value.
     const isReset = effect.operation === "set" && effect.value !== undefined && sameTerm(effect.value, literal(0));
     const isUniform = isReset && isSumOfShares(state, effect.cell) && !touches(effect, state);
-    return isUniform ? undefined : { kind: "replica-from-entries", effect };
+    return isUniform ? undefined : { kind: "replica-from-entries" };
   }
   if (!state.fields.has(field)) {
-    return touches(effect, state) ? { kind: "replica-from-entries", effect } : undefined;
+    return touches(effect, state) ? { kind: "replica-from-entries" } : undefined;
   }
   if (isWhole(effect.cell)) {
     if (isMove(effect, state)) return undefined;
@@ -319,13 +319,13 @@ function checkSend(
     ...effect.guard.map(({ term }) => term),
     ...(effect.destination.kind === "one" ? [effect.destination.id] : []),
   ];
-  if (around.some((term) => dependsOnPartitioned(term, state))) return { reason: { kind: "sent-by-entries", effect } };
-  if (effect.payload === undefined) return { reason: { kind: "not-a-union", effect } };
+  if (around.some((term) => dependsOnPartitioned(term, state))) return { reason: { kind: "sent-by-entries" } };
+  if (effect.payload === undefined) return { reason: { kind: "not-a-union" } };
   const found = findSeals(effect.payload, state);
   const seals = found.seals.map((seal) => withCurrentOrder(body, effect, seal));
   const [bad] = found.others;
   if (bad !== undefined || seals.length === 0) {
-    return { reason: { kind: "not-a-union", effect } };
+    return { reason: { kind: "not-a-union" } };
   }
   return { as: { kind: "sealed", columns: seals.map(({ column }) => column) }, seals };
 }

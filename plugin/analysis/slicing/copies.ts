@@ -88,14 +88,14 @@ export function findMisusedCopy(
     if (onlyEntries && isLiteralOfPrimitives(context.role, effect)) continue;
     if (!mayReach(region, effect.id, objects)) continue;
     const name = mentions(step);
-    if (name !== undefined) return { kind: "stored-copy", name, effect, region };
+    if (name !== undefined) return { kind: "stored-copy", name, effect };
   }
   for (const step of steps) {
     const span = step.mutations.find((mutation) => !hoisted.some((operand) => contains(operand.span, mutation)));
     if (span === undefined) continue;
     // A step that calls a function may mutate the object under the name of a parameter.
     const isChanged = step.changes.some((name) => reached.has(name)) || operandIn(step) !== undefined;
-    if (isChanged) return { kind: "changed-copy", span, region };
+    if (isChanged) return { kind: "changed-copy", span };
   }
   return undefined;
 }

@@ -45,7 +45,7 @@ export function findReordering(
     const mutatesCopy = copiesObject(captured.filter((use) => !isEntryOfState(use)));
     return mutatesCopy || captured.some(({ isReassigned }) => isReassigned);
   });
-  return operand === undefined ? undefined : { kind: "reordered", operand, region };
+  return operand === undefined ? undefined : { kind: "reordered", operand };
 }
 
 /** Tests whether evaluating operands in source order may swap a read and a write of one field. */

@@ -138,7 +138,7 @@ function sliceHandler(context: SliceContext): Slices {
   // A recursive call and a stored function have no regions, although they may run the statements of a slice.
   const hidden = findUnmovedRead(context, replying);
   if (refused.length > 0 || hidden === undefined) return { ...replying, refused: refused.slice(0, 1) };
-  const blocker = { kind: "inexact", construct, region: body.root } as const;
+  const blocker = { kind: "inexact", construct } as const;
   return { ...replying, refused: [{ effect: { kind: "read", span: hidden.span }, blocker }] };
 }
 
@@ -281,7 +281,7 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
     const summarised = sequence.slice(at).find(({ inexact }) => inexact !== undefined);
     const construct = summarised?.inexact;
     const isAliased = summarised !== undefined && construct !== undefined && hasKind(construct.why, "aliased");
-    return isAliased ? { kind: "inexact", construct, region: summarised } : blocker;
+    return isAliased ? { kind: "inexact", construct } : blocker;
   }
   if (blocker.kind !== "owned-name") return blocker;
   const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;

@@ -44,7 +44,7 @@ export type SliceBlocker =
   /** The statement also has an effect that must remain upstream. It may have to move because it uses `boundName`. */
   | { readonly kind: "unmovable"; readonly effect: Effect; readonly region: Region; readonly boundName?: string }
   /** The analysis only summarises a part of the statement. */
-  | { readonly kind: "inexact"; readonly construct: OpaqueConstruct; readonly region: Region }
+  | { readonly kind: "inexact"; readonly construct: OpaqueConstruct }
   /** The statement returns from or breaks out of the enclosing code. */
   | { readonly kind: "exits"; readonly region: Region }
   /** Another variant of the handler runs the statement too. */
@@ -54,37 +54,31 @@ export type SliceBlocker =
   /** The operand is not evaluated every time that the statement is. */
   | { readonly kind: "conditional"; readonly operand: Operand; readonly region: Region }
   /** The operand depends on a name that the statement declares, such as a loop variable. */
-  | { readonly kind: "inner-name"; readonly name: string; readonly operand: Operand; readonly region: Region }
+  | { readonly kind: "inner-name"; readonly name: string; readonly operand: Operand }
   /** The operand is inside a function that the statement calls but does not contain. */
   | { readonly kind: "helper"; readonly helper: string; readonly operand: Operand; readonly region: Region }
   /** The operand is a guard on upstream state. The guard cannot move, although the guarded code may. */
-  | { readonly kind: "guard"; readonly operand: Operand; readonly region: Region }
+  | { readonly kind: "guard"; readonly operand: Operand }
   /** The operand reads state of both components, and cannot be split into subexpressions that read only one. */
-  | {
-      readonly kind: "mixed";
-      readonly operand: Operand;
-      readonly owned: string;
-      readonly other: string;
-      readonly region: Region;
-    }
+  | { readonly kind: "mixed"; readonly operand: Operand; readonly owned: string; readonly other: string }
   /** The variable is bound to downstream state before the statement. */
   | { readonly kind: "owned-name"; readonly name: string; readonly field: string; readonly region: Region }
   /** The statement would store a captured object. The copy arrives frozen, whereas the original was mutable. */
-  | { readonly kind: "stored-copy"; readonly name: string; readonly effect: WriteEffect; readonly region: Region }
+  | { readonly kind: "stored-copy"; readonly name: string; readonly effect: WriteEffect }
   /** The statement would mutate a forwarded object, which arrives frozen and separate from the original. */
-  | { readonly kind: "changed-copy"; readonly span: Span; readonly region: Region }
+  | { readonly kind: "changed-copy"; readonly span: Span }
   /** Hoisting the operand would apply its effects before another value is read or copied. */
-  | { readonly kind: "reordered"; readonly operand: Operand; readonly region: Region }
+  | { readonly kind: "reordered"; readonly operand: Operand }
   /** Hoisting would change which effects have happened when the site throws. Only a forced plan uses `slice`. */
-  | { readonly kind: "late-throw"; readonly site: ThrowSite; readonly slice: Slice; readonly region: Region }
+  | { readonly kind: "late-throw"; readonly site: ThrowSite; readonly slice: Slice }
   /** The value of an operand or variable is not serializable. */
   | { readonly kind: "no-data"; readonly what: Operand | LocalUse; readonly region: Region }
   /** The statement may compare objects by identity, which serialization does not preserve. */
-  | { readonly kind: "identity"; readonly span: Span; readonly region: Region }
+  | { readonly kind: "identity"; readonly span: Span }
   /** The statement reads upstream state outside every operand. */
-  | { readonly kind: "reads"; readonly access: Access; readonly region: Region }
+  | { readonly kind: "reads"; readonly access: Access }
   /** The statement may throw outside every operand, for example in a pattern. */
-  | { readonly kind: "throws"; readonly site: ThrowSite; readonly region: Region };
+  | { readonly kind: "throws"; readonly site: ThrowSite };
 
 export type Sliced = { readonly slice: Slice } | { readonly blocker: SliceBlocker };
 

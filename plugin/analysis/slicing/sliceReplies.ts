@@ -82,7 +82,7 @@ function yielding(
   );
   // The original might have thrown before it evaluated the operand.
   if (site !== undefined && !hoisted.every(({ operand }) => isHarmless(operand)))
-    return { blocker: { kind: "throws", site, region } };
+    return { blocker: { kind: "throws", site } };
   const isReturned = answers.every(({ via }) => via === "return");
   const reads = isReturned
     ? (context.body.sequence?.reply?.encodingReads ?? [])

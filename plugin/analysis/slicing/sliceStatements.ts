@@ -129,7 +129,7 @@ export function sliceStatements(context: SliceContext, { regions, isBody }: Run)
 
 /** @param isLast No code of the handler follows the region, not even a reply. */
 export function sliceRegion(context: SliceContext, region: Region, isLast: boolean): Sliced {
-  if (region.inexact !== undefined) return { blocker: { kind: "inexact", construct: region.inexact, region } };
+  if (region.inexact !== undefined) return { blocker: { kind: "inexact", construct: region.inexact } };
   const withCopy = sliceWithCopy(context, region, (copied, rest) =>
     hoistAndCapture({ ...context, copied }, rest, isLast),
   );
@@ -156,7 +156,7 @@ function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean)
   if (assigned !== undefined) return { blocker: { kind: "assigns", name: assigned, region } };
 
   const guard = region.kind === "branch" ? found.find(({ operand }) => region.operands.includes(operand)) : undefined;
-  if (guard !== undefined) return { blocker: { kind: "guard", operand: guard.operand, region } };
+  if (guard !== undefined) return { blocker: { kind: "guard", operand: guard.operand } };
   const declared = namesDeclaredIn(region);
   for (const candidate of found) {
     const blocker = operandBlocker(context, candidate, region, declared);
@@ -169,7 +169,7 @@ function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean)
   if (blocker !== undefined) return { blocker };
   const slice = makeSlice(context, region, isLast && acting.size === 0, operands);
   const site = findDisplacedThrow(context, region, operands);
-  return site === undefined ? { slice } : { blocker: { kind: "late-throw", site, slice, region } };
+  return site === undefined ? { slice } : { blocker: { kind: "late-throw", site, slice } };
 }
 
 /** Tests whether an effect is selected to move and writes no upstream state. */
@@ -189,9 +189,7 @@ function mixedReadBlocker(
   const [own] = fields.filter((field) => owned.has(field));
   const [other] = fields.filter((field) => !owned.has(field));
   if (operand === undefined || other === undefined) return undefined;
-  return own === undefined
-    ? { kind: "conditional", operand, region }
-    : { kind: "mixed", operand, owned: own, other, region };
+  return own === undefined ? { kind: "conditional", operand, region } : { kind: "mixed", operand, owned: own, other };
 }
 
 function operandBlocker(
@@ -202,7 +200,7 @@ function operandBlocker(
 ): SliceBlocker | undefined {
   if (helper !== undefined) return { kind: "helper", helper, operand, region };
   const inner = operand.uses.find((name) => declared.has(name));
-  if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
+  if (inner !== undefined) return { kind: "inner-name", name: inner, operand };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly = evaluated === "per iteration" && !isHarmless(operand);
   // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this`
@@ -251,10 +249,10 @@ function unaccountedBlocker(
   const read = without(region.reads, hoistedReads).find(
     (access) => !owned.has(access.cell.field) && copied?.has(access) !== true,
   );
-  if (read !== undefined) return { kind: "reads", access: read, region };
+  if (read !== undefined) return { kind: "reads", access: read };
   const hoistedSites = operands.flatMap(({ throwSites }) => throwSites);
   const [site] = mayThrow ? [] : without(region.throws, hoistedSites);
-  return site === undefined ? undefined : { kind: "throws", site, region };
+  return site === undefined ? undefined : { kind: "throws", site };
 }
 
 /** Subtracts one multiset from another. A helper that is called twice may report the same event twice. */
@@ -277,8 +275,7 @@ function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Op
   if (uncapturable !== undefined) return { kind: "no-data", what: uncapturable, region };
   const copied = uses.filter(isCopyable);
   const comparison = region.comparisons.find((span) => !hoisted.some((operand) => contains(operand.span, span)));
-  if (comparison !== undefined && mayLoseAliasing(copied, hoisted))
-    return { kind: "identity", span: comparison, region };
+  if (comparison !== undefined && mayLoseAliasing(copied, hoisted)) return { kind: "identity", span: comparison };
   return findMisusedCopy(context, region, copied, hoisted) ?? findReordering(context, region, copied, hoisted);
 }
 

@@ -444,12 +444,12 @@ function explainPlacement(
       };
     }
     case "recovery": {
-      const { handler, effect, span } = blocker;
+      const { handler, span } = blocker;
       const refusal = explainRecovery({
         kind: "recovery",
         handler: handler.name,
         span,
-        reason: { kind: "outside-loop", effect },
+        reason: { kind: "outside-loop" },
       });
       return { ...refusal, label: "this does not belong to a single partitioned entry" };
     }

@@ -1,7 +1,6 @@
 import type { StatePlacement } from "../../../../../plugin/analysis/replication/placeState.ts";
 import type { PlacementBlocker } from "../../../../../plugin/analysis/replication/placementBlockers.ts";
 import type { ReplicationProblem } from "../../../../../plugin/analysis/replication/replicatedHandler.ts";
-import type { Effect, SendEffect } from "../../../../../plugin/model/effect.ts";
 import {
   refusePlacement,
   refuseReplication,
@@ -21,26 +20,6 @@ const placement = (...replicated: StatePlacement["replicated"]): StatePlacement 
   others: [],
 });
 
-const base = { id: 0, span, guard: [], reads: [] };
-const SEND: SendEffect = {
-  ...base,
-  kind: "send",
-  destination: { kind: "reply" },
-  roles: ["Client"],
-  message: "result",
-  ordinal: 1,
-  payload: undefined,
-};
-const ARM: Effect = {
-  ...base,
-  kind: "timer",
-  operation: "set",
-  field: "timers",
-  timer: "due",
-  key: undefined,
-  milliseconds: undefined,
-};
-
 it.each<[string, ReplicationProblem, string, string]>([
   [
     "raise",
@@ -54,8 +33,8 @@ it.each<[string, ReplicationProblem, string, string]>([
     "RVN337",
     "because it uses a whole collection",
   ],
-  ["trim", { kind: "not-a-union", effect: SEND }, "RVN302", "is not a plain collection"],
-  ["trim", { kind: "timer", effect: ARM }, "RVN338", "must happen once"],
+  ["trim", { kind: "not-a-union" }, "RVN302", "is not a plain collection"],
+  ["trim", { kind: "timer" }, "RVN338", "must happen once"],
 ])("explains why `%s` cannot be replicated: %j", (name, reason, code, text) => {
   const refusal = refuseReplication(partitioningStep(node), placement(raise, trim), { handler: name, span, reason });
   expect(refusal.code).toBe(code);
@@ -76,7 +55,7 @@ it.each<[PlacementBlocker, StatePlacement, string, string]>([
     "`raise` and `trim` must run on all",
   ],
   [
-    { kind: "recovery", handler: trim, effect: SEND, span },
+    { kind: "recovery", handler: trim, span },
     placement(raise),
     "RVN334",
     "does not belong to a single partitioned entry",

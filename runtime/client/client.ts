@@ -8,7 +8,6 @@
  * If the deadline passes before the message has left, the call rejects with `NotSent`, and is safe to repeat.
  * Afterwards it rejects with `OutcomeUnknown`, because the counter may have been incremented.
  */
-import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { LONGEST_TIMEOUT } from "../system/lifetime.ts";
 import { roleOf } from "../wire/routing/roleHandlers.ts";
@@ -304,8 +303,6 @@ export class ApplicationClient<C> implements Client<C> {
 
   #abortOn(signal: AbortSignal, call: PendingCall): void {
     const abort = (): void => this.#fail(call, "it was aborted", signal.reason);
-    // Many calls may share one signal, and Node would report a leak from the eleventh on.
-    if (signal instanceof EventTarget) setMaxListeners(0, signal);
     signal.addEventListener("abort", abort);
     call.onSettled(() => signal.removeEventListener("abort", abort));
   }

@@ -114,7 +114,7 @@ export interface Client<C> {
     id: string,
     handler: H,
     payload: PayloadOf<R, H>,
-    options: CallOptions<A, keyof PayloadOf<R, H> & keyof PayloadOf<C, NoInference<A>>>,
+    options: CallOptions<A, keyof PayloadOf<R, H> & keyof PayloadOf<C, NoInfer<A>>>,
   ): Promise<Answer<C, A>>;
   /**
    * Sends a message, and resolves when it has received credit. Awaiting the result keeps a producer from outrunning the
@@ -143,6 +143,3 @@ export interface Client<C> {
   /** Rejects the pending calls, and disconnects. */
   close(): Promise<void>;
 }
-
-/** `NoInfer`, for TypeScript before 5.4. */
-type NoInference<T> = [T][T extends unknown ? 0 : never];

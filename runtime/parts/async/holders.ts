@@ -5,11 +5,6 @@ import { rawOf } from "../../state/membraneViews.ts";
 import { isInstance, kindOf, isObject } from "../../wire/codec/plainData.ts";
 import { isDate } from "../../wire/codec/dates.ts";
 
-/** A weak reference to a container. An application's `lib` may lack `WeakRef`. */
-export interface WeakContainer {
-  deref(): object | undefined;
-}
-
 /** Alternating keys and values. */
 export type KeysAndValues = readonly unknown[];
 
@@ -38,12 +33,12 @@ export interface SuspendedActivation {
    */
   revival?: "due" | "resumed" | undefined;
   /** The containers of the state that its locals may refer to without views. */
-  held: WeakContainer[];
+  held: WeakRef<object>[];
   idle?: Idle[] | undefined;
   /** The isolated entries that its locals may refer to. */
   entries?: readonly object[] | undefined;
   /** The containers outside the state that it may know, and that another holder has taken since it last ran. */
-  taken?: WeakContainer[] | undefined;
+  taken?: WeakRef<object>[] | undefined;
   /** The holder that stands for this one since a {@link merge}. */
   leader?: SuspendedActivation | undefined;
   followers?: readonly SuspendedActivation[] | undefined;

@@ -1,12 +1,12 @@
 /** A *pin* records the form in which continuations know a container of the state, and which of them may hold it. */
-import { isAlive, leaderOf, Weak, type SuspendedActivation, type WeakContainer } from "../async/holders.ts";
+import { isAlive, leaderOf, Weak, type SuspendedActivation } from "../async/holders.ts";
 import { isDate } from "../../wire/codec/dates.ts";
 
 export interface Pin {
   /** The object by which continuations know the container, which may be the container itself. */
   view: object;
   /** Refers to the container in the lists of all holders. */
-  reference?: WeakContainer;
+  reference?: WeakRef<object>;
   /** Oldest first. It may repeat a holder, and list dead ones. */
   holders: SuspendedActivation[];
   /**

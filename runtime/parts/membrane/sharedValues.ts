@@ -10,15 +10,7 @@
 import { replaceKeys } from "./membraneSettle.ts";
 import { childrenOf, isMutable } from "../../state/walkReferences.ts";
 import { contentOf, put } from "./heldContent.ts";
-import {
-  isAlive,
-  isContainer,
-  leaderOf,
-  merge,
-  Weak,
-  type SuspendedActivation,
-  type WeakContainer,
-} from "../async/holders.ts";
+import { isAlive, isContainer, leaderOf, merge, Weak, type SuspendedActivation } from "../async/holders.ts";
 import { isCollection } from "../../wire/codec/plainData.ts";
 import { isFixed } from "../../state/fixedObjects.ts";
 
@@ -40,7 +32,7 @@ interface Sharers {
 interface Share {
   sharers: Sharers;
   /** Absent for a container that cannot change, which no holder needs to take back. */
-  readonly reference: WeakContainer | undefined;
+  readonly reference: WeakRef<object> | undefined;
 }
 
 /**

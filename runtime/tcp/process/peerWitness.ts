@@ -1,7 +1,6 @@
 /**
  * Keeps a process whose directory is an old copy from serving, by comparing its history with what its peers remember.
  */
-import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { ClusterFile, ClusterProcess } from "../cluster/clusterFile.ts";
 import { findAgeProblem, TESTIMONY, type Testimony } from "../cluster/history.ts";
@@ -70,7 +69,6 @@ export class PeerWitness implements Witness {
     const { name, directory, log } = this.#options;
     const peers = this.file.processes.filter((process) => process.name !== name);
     const signal = AbortSignal.timeout(PATIENCE_MILLISECONDS);
-    setMaxListeners(0, signal);
     const answered = await Promise.all(peers.map((peer) => this.#ask(peer, signal)));
     if (this.#failure !== undefined) throw this.#failure;
     const refuser = peers.find((peer, index) => peer.name === directory.record?.refusedBy && answered[index] === false);

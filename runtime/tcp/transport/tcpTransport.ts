@@ -1,6 +1,5 @@
 /** Connects one process incarnation to the other processes, with one link for each peer. */
 import { randomUUID } from "node:crypto";
-import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Placement } from "../cluster/clusterFile.ts";
 import type { SiblingReport } from "../cluster/agreement.ts";
@@ -351,7 +350,6 @@ export class TcpTransport implements Transport {
     const { security, onHello } = this.#options;
     const { signal } = dialling;
     const isStopped = (): boolean => signal.aborted || this.#isClosed;
-    setMaxListeners(0, signal);
     if (placement.address === undefined) return;
     for (let pause: number = REDIAL_MILLISECONDS.least; !isStopped();) {
       try {

@@ -58,11 +58,7 @@ interface Entry extends DelayedCall {
 }
 
 /** Settles the promise that a call has returned. */
-interface Caller {
-  resolve(value: unknown): void;
-  reject(error: unknown): void;
-  markHandled(): void;
-}
+type Caller = PromiseWithResolvers<unknown>;
 
 /** Beyond these bounds the caller pays, as it does in plain code, and so stops reading its socket. */
 const MOST_CALLS = 1024;
@@ -98,17 +94,9 @@ export class CallQueue {
       this.observer?.onNested(call);
       return Reflect.apply(target.handler, receiver, args);
     }
-    if (!target.returnsPromise) {
-      this.#add(call, undefined);
-      return undefined;
-    }
-    let caller: Caller | undefined;
-    const promise = new Promise((resolve, reject) => (caller = { resolve, reject, markHandled }));
-    function markHandled(): void {
-      promise.catch(() => undefined);
-    }
+    const caller = target.returnsPromise ? Promise.withResolvers() : undefined;
     this.#add(call, caller);
-    return promise;
+    return caller?.promise;
   }
 
   #add(call: DelayedCall, caller: Caller | undefined): void {
@@ -200,7 +188,7 @@ export class CallQueue {
       // The caller may have meant to catch this, in code that the compiler cannot see. It must not end the process.
       console.error(`The handler ${target.name} threw after its call had returned:`, error);
       if (caller === undefined) observer?.onUncaught(error);
-      caller?.markHandled();
+      caller?.promise.catch(() => undefined);
       caller?.reject(error);
     } finally {
       this.#isRunning = false;

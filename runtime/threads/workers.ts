@@ -31,8 +31,8 @@ export class Workers {
 
   constructor({ program, count, log, ...shared }: WorkersOptions) {
     const mesh = connectAll(count + 1);
-    let onFailed: (failure: Promise<Error>) => void;
-    this.failed = new Promise((resolve) => (onFailed = resolve));
+    const { promise, resolve: onFailed } = Promise.withResolvers<Error>();
+    this.failed = promise;
     this.fail = (reason, cause) => {
       if (this.#ending !== undefined) return;
       const error = new Error(`${shared.system.name} has stopped, because ${reason}`, { cause });

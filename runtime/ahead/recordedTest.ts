@@ -120,8 +120,8 @@ export class RecordedTest implements QueueObserver {
     const text = first.status === "fulfilled" ? describeValues([first.value], own) : undefined;
     const again = second.status === "fulfilled" ? describeValues([second.value], others) : undefined;
     // A worker notices a part of an operand, and leaves that call to the handler.
-    const holdsOperand = [...own].some((object) => operands.has(object)) || sharesMemory([...operands, ...own]);
-    const isShared = [...own].some((object) => others.has(object)) || sharesMemory([...own, ...others]);
+    const holdsOperand = !own.isDisjointFrom(operands) || sharesMemory([...operands, ...own]);
+    const isShared = !own.isDisjointFrom(others) || sharesMemory([...own, ...others]);
     if (first.status !== second.status || text !== again) this.#report(name, "two calls with equal operands differ");
     else if (isShared && !holdsOperand) this.#report(name, "two calls return the same object");
     return text === undefined ? null : digestOfText(text);

@@ -211,8 +211,7 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   on(kind: string, listener: Listener): () => void {
-    const listeners = this.#listeners.get(kind) ?? new Set();
-    this.#listeners.set(kind, listeners.add(listener));
+    const listeners = this.#listeners.getOrInsert(kind, new Set()).add(listener);
     return () => void listeners.delete(listener);
   }
 

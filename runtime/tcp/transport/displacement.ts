@@ -18,8 +18,7 @@ export function chooseDisplaced<T extends Contender>(contenders: readonly T[]): 
 }
 
 export function largestGroup<T>(members: readonly T[], groupOf: (member: T) => unknown): readonly T[] {
-  const sizes = new Map<unknown, number>();
-  for (const group of members.map(groupOf)) sizes.set(group, (sizes.get(group) ?? 0) + 1);
-  const most = Math.max(...sizes.values());
-  return members.filter((member) => sizes.get(groupOf(member)) === most);
+  const groups = Map.groupBy(members, groupOf);
+  const most = Math.max(...groups.values().map(({ length }) => length));
+  return members.filter((member) => groups.get(groupOf(member))?.length === most);
 }

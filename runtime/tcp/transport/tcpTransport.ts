@@ -123,7 +123,7 @@ export class TcpTransport implements Transport {
       isApplication: options.isApplication,
       slowdown: options.slowdown,
       nodeClock: options.nodeClock,
-      countersOf: (peer) => this.#countersOf(peer),
+      countersOf: (peer) => this.peerCounters.getOrInsert(labelOfPeer(peer), { dropped: 0, retransmittedBytes: 0 }),
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
       receive: (arrival, peer) => this.#deliver(arrival, peer),
       onAdmitted: options.onAdmitted,
@@ -312,13 +312,6 @@ export class TcpTransport implements Transport {
     this.#options.onChange?.();
   }
 
-  #countersOf(peer: Peer): PeerCounters {
-    const label = labelOfPeer(peer);
-    const counters = this.peerCounters.get(label) ?? { dropped: 0, retransmittedBytes: 0 };
-    this.peerCounters.set(label, counters);
-    return counters;
-  }
-
   #addNeighbour(placement: Placement): Neighbour {
     const { name, instances } = placement;
     const isSibling = instances.some(({ node }) => this.#options.instances.some((own) => own.node === node));
@@ -390,8 +383,7 @@ export class TcpTransport implements Transport {
     if (!hasFreeDescriptors(RESERVE.client)) refuse(connection, FEW_DESCRIPTORS);
     for (const other of others) this.#remove(other, "has restarted");
     const link = new Link(peer, this.#owner);
-    for (const { role, id } of clients)
-      this.#clients.set(role, (this.#clients.get(role) ?? new Map<string, Link>()).set(id, link));
+    for (const { role, id } of clients) this.#clients.getOrInsert(role, new Map()).set(id, link);
     this.#links.add(link);
     this.flow.clientLinks++;
     return link;

@@ -13,14 +13,7 @@ export function splitIntoPieces(bytes: Uint8Array): readonly Uint8Array[] {
 
 export function joinPieces(pieces: readonly Uint8Array[]): Uint8Array {
   const [first] = pieces;
-  if (first !== undefined && pieces.length === 1) return first;
-  const bytes = new Uint8Array(countBytes(pieces));
-  let start = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, start);
-    start += piece.length;
-  }
-  return bytes;
+  return first !== undefined && pieces.length === 1 ? first : Buffer.concat(pieces);
 }
 
 export function countBytes(pieces: readonly Uint8Array[]): number {

@@ -56,7 +56,9 @@ export class Durability implements ActivationLog {
     const replay = this.state.restore(this.#storage.recover(), trim, thaws);
     // The journal may have moved to another component, or have been removed from the class. Its records stay.
     this.#keepsEarlier =
-      this.#journals.exist || replay.hasJournalEntries || hasJournalEntries(this.#storage.earlier?.() ?? []);
+      this.#journals.exist ||
+      replay.hasJournalEntries ||
+      Iterator.from(this.#storage.earlier?.() ?? []).some((record) => journalEntriesOf(record).length > 0);
     [this.#snapshotBytes, this.#bytesSince] = [replay.snapshotBytes, replay.bytesSince];
     const hasPast = replay.snapshotBytes > 0;
     if (hasPast) this.#append(this.state.encodeMissing(replay.fields));
@@ -173,9 +175,4 @@ export class Durability implements ActivationLog {
       while ((this.#waiting[0]?.position ?? Infinity) <= position) this.#waiting.shift()?.release();
     });
   }
-}
-
-function hasJournalEntries(records: Iterable<Uint8Array>): boolean {
-  for (const record of records) if (journalEntriesOf(record).length > 0) return true;
-  return false;
 }

@@ -191,7 +191,21 @@ export function OnRecover(): MethodMarker {
  * ```
  */
 export function Durable({ classes = () => [] }: DurableOptions = {}): FieldMarker {
-  return markField("@Durable", ({ durable }, name) => durable.set(name, classes));
+  return (target: object | undefined, context: MemberContext): void => {
+    const isStandard = typeof context === "object";
+    if (isStandard ? context.static : typeof target === "function") {
+      throw new TypeError("@Durable belongs on a field of an instance, not on a static field.");
+    }
+    const name = memberName("@Durable", context);
+    if (isStandard && context.kind !== "field") {
+      throw new TypeError(`@Durable belongs on a plain field, but ${name} is declared as ${context.kind}.`);
+    }
+    // The runtime cannot reach a `#private` field, and reserves names of that form for its own entries in the log.
+    if (name.startsWith("#")) {
+      throw new TypeError(`@Durable cannot be used on ${name}. Declare the field with \`private\` instead of \`#\`.`);
+    }
+    marksToExtend("@Durable", target, context).durable.set(name, classes);
+  };
 }
 
 /**
@@ -322,33 +336,11 @@ function declaredName(target: RoleClass): string {
   return names.find((name) => name !== "") ?? "";
 }
 
-type Mark = (marks: Marks, name: string) => void;
-
-function markField(decorator: string, mark: Mark): FieldMarker {
-  return (target: object | undefined, context: MemberContext): void => {
-    const isStandard = typeof context === "object";
-    if (isStandard ? context.static : typeof target === "function") {
-      throw new TypeError(`${decorator} belongs on a field of an instance, not on a static field.`);
-    }
-    const name = memberName(decorator, context);
-    if (isStandard && context.kind !== "field") {
-      throw new TypeError(`${decorator} belongs on a plain field, but ${name} is declared as ${context.kind}.`);
-    }
-    // The runtime cannot reach a `#private` field, and reserves names of that form for its own entries in the log.
-    if (name.startsWith("#")) {
-      throw new TypeError(
-        `${decorator} cannot be used on ${name}. Declare the field with \`private\` instead of \`#\`.`,
-      );
-    }
-    mark(marksToExtend(decorator, target, context), name);
-  };
-}
-
 function markTrigger(decorator: string, trigger: Trigger): MethodMarker {
   return markMethod(decorator, ({ triggers }, name) => triggers.set(name, trigger));
 }
 
-function markMethod(decorator: string, mark: Mark): MethodMarker {
+function markMethod(decorator: string, mark: (marks: Marks, name: string) => void): MethodMarker {
   return (target: object, context: MemberContext, descriptor?: PropertyDescriptor): void => {
     const isStandard = typeof context === "object";
     // A legacy decorator below this one may have turned the method into an accessor, as those that bind `this` do.

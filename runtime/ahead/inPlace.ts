@@ -4,7 +4,7 @@ import { ambient, type CallPure, type PureFunction } from "../../decorators/ambi
 import type { PureComponent } from "../../decorators/ahead.ts";
 import { availableCores } from "../host/availableCores.ts";
 import { openRecorder } from "../recording/recorder.ts";
-import { CallQueue, type DelayedHandler } from "./callQueue.ts";
+import { CallQueue } from "./callQueue.ts";
 import { Pool, type PoolComponent } from "./pool.ts";
 import { PredictedFunction } from "./predictedFunction.ts";
 import { currentPrediction } from "./prediction.ts";
@@ -32,7 +32,7 @@ export function countMisses(): number {
   return misses;
 }
 
-export function addHandler({ name }: Pick<DelayedHandler, "name">): void {
+export function addHandler(name: string): void {
   if (handlers.has(name)) return;
   handlers.add(name);
   debug("the calls of %s are queued", name);

@@ -8,6 +8,7 @@ import { inspect } from "node:util";
 import { isPromise } from "node:util/types";
 import type { Recorder } from "../recording/recorder.ts";
 import type { CallObserver, DelayedCall, QueueObserver } from "./callQueue.ts";
+import { isObject } from "../wire/codec/plainData.ts";
 import { describeValues, sharesMemory } from "./describeValues.ts";
 import { ObjectSnapshot } from "./objectSnapshot.ts";
 import type { PoolComponent } from "./pool.ts";
@@ -164,10 +165,6 @@ function attempt(compute: () => unknown): Outcome {
 function valueOf(outcome: Outcome): unknown {
   if (outcome.status === "rejected") throw outcome.reason;
   return outcome.value;
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
 }
 
 /** An instance inside a message, such as a connection, has a life of its own. */

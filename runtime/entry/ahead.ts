@@ -36,7 +36,7 @@ export function statistics(): AheadStatistics {
  * class Tally { @(activate(Ahead, "Tally.onVote", false)(predictor)) onVote(vote: Vote): void {} }
  */
 export function activate<Marker>(_marker: Marker, name: string, returnsPromise: boolean): Marker {
-  addHandler({ name });
+  addHandler(name);
   function marker(predictor?: AnyFunction, handler?: AnyFunction): unknown {
     const delay = (plain: AnyFunction): AnyFunction =>
       delayed({ name, returnsPromise, predictor, handler: plain, history: new HandlerHistory() });
@@ -67,7 +67,7 @@ function delayed(target: DelayedHandler): AnyFunction {
 export function activateService<Option>(written: Option, name: string, methods: readonly string[]): Option {
   const source: LookaheadSource = {
     [OPEN_LOOKAHEAD](host) {
-      for (const method of methods) addHandler({ name: `${name}.${method}` });
+      for (const method of methods) addHandler(`${name}.${method}`);
       pool.size = host.threads ?? pool.size;
       return new ServiceLookahead(written as WrittenPredictors, methods, host);
     },

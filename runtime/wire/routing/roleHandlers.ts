@@ -11,6 +11,7 @@
  * except `request`, with which it issues operations.
  */
 import { describeHandlers, describeRole } from "../../../decorators/markers.ts";
+import { ancestorsOf } from "../../../decorators/metadata.ts";
 import type { RoleDescription, Trigger } from "../../../decorators/markerTypes.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 
@@ -48,13 +49,9 @@ export function issuesOperations(target: RoleClass): boolean {
 /** Lists the methods of the subclass, because the abstract methods of an external role do not exist at run time. */
 function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
   const found = new Map<string, Trigger>();
-  for (
-    let proto: unknown = target.prototype;
-    proto !== null && proto !== Object.prototype;
-    proto = Object.getPrototypeOf(proto)
-  ) {
-    for (const name of Object.getOwnPropertyNames(proto)) {
-      const isMethod = typeof Object.getOwnPropertyDescriptor(proto, name)?.value === "function";
+  for (const { prototype } of ancestorsOf(target)) {
+    for (const name of Object.getOwnPropertyNames(prototype)) {
+      const isMethod = typeof Object.getOwnPropertyDescriptor(prototype, name)?.value === "function";
       if (!isMethod || name === "constructor" || name === requestMethodOf(target)) continue;
       const deadline = roleOf(target).asks?.get(name);
       found.set(name, { kind: "message", fifo: false, ...(deadline !== undefined && { deadline }) });

@@ -35,7 +35,6 @@ export function mergePayloads(
 }
 
 function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unknown {
-  const [first] = pieces;
   if (pieces.every((piece) => piece === undefined)) return undefined;
   if (pieces.every((piece) => typeof piece === "number")) return pieces.reduce((sum, count) => sum + count);
   const sorted = <T>(all: T[]): T[] => (order === undefined ? all : all.sort(order as (a: T, b: T) => number));
@@ -44,7 +43,7 @@ function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unkno
     return new Map(sorted(pieces.flatMap((piece) => [...piece])));
   if (pieces.every((piece): piece is Set<unknown> => piece instanceof Set))
     return new Set(sorted(pieces.flatMap((piece) => [...piece])));
-  if (isRecord(first) && pieces.every(isRecord)) {
+  if (pieces.every(isRecord)) {
     return Object.fromEntries(sorted(pieces.flatMap((piece) => Object.entries(piece))));
   }
   throw new Error(`The fragments of a message do not hold collections of one kind in ${path.join(".")}.`);

@@ -38,12 +38,7 @@ export interface CheckedApplication extends InPlaceResult {
 
 /** @param modules Absolute paths. Each TypeScript project among them is checked by itself. */
 export function checkInPlace(modules: readonly string[]): readonly CheckedApplication[] {
-  const projects = new Map<string, readonly string[]>();
-  for (const file of modules) {
-    const configuration = configurationOf(file);
-    projects.set(configuration, [...(projects.get(configuration) ?? []), file]);
-  }
-  return [...projects].map(([configuration, files]) => {
+  return [...Map.groupBy(modules, (file) => configurationOf(file))].map(([configuration, files]) => {
     const begun = Date.now();
     const located = locateApplication(files);
     if (!("diagnostics" in located))

@@ -40,8 +40,7 @@ export class Wires {
   /** Returns, for each message of a batch, the messages that its destination reads in its place. */
   carry(batch: readonly Message[], origin: DeployedInstance): readonly (readonly Message[])[] {
     const carried: Message[][] = batch.map(() => []);
-    for (const destination of new Set(batch.map((message) => message.destination))) {
-      const sent = batch.filter((message) => message.destination === destination);
+    for (const [destination, sent] of Map.groupBy(batch, (message) => message.destination)) {
       const places = carried.filter((_, index) => batch[index]?.destination === destination);
       // Frames carry the time that remains until a deadline, so both ends read the real clock. No simulated host uses it.
       const received = withHostCalls(() => this.#wireBetween(origin, destination).carry(sent));

@@ -6,21 +6,20 @@ import type { Picture } from "./picture/picture.ts";
 export function toMermaid(picture: Picture, view: View): string {
   const { cards, messages } = sceneOf(picture, view);
   const nameOf = (id: string): string => `c${String(cards.findIndex((card) => card.id === id))}`;
-  const roles = [...new Set(cards.map(({ role }) => role))];
-  const edges = new Map<string, string[]>();
-  for (const { from, to, name, kind } of messages) {
-    const edge = `${nameOf(from)} ${kind === "internal" ? "-.->" : "-->"}|%| ${nameOf(to)}`;
-    edges.set(edge, [...(edges.get(edge) ?? []), escape(name)]);
-  }
+  const roles = [...Map.groupBy(cards, ({ role }) => role)];
+  const edges = Map.groupBy(
+    messages,
+    ({ from, to, kind }) => `${nameOf(from)} ${kind === "internal" ? "-.->" : "-->"}|%| ${nameOf(to)}`,
+  );
+  const labelOfEdge = (group: typeof messages): string => `"${group.map(({ name }) => escape(name)).join("<br>")}"`;
   return [
     "flowchart LR",
-    ...roles.flatMap((role, index) => {
-      const own = cards.filter((card) => card.role === role);
+    ...roles.flatMap(([role, own], index) => {
       const nodes = own.map((card) => `${nameOf(card.id)}["${labelOf(card)}"]`);
       if (own.length === 1) return nodes.map((node) => `  ${node}`);
       return [`  subgraph r${String(index)}["${escape(role)}"]`, ...nodes.map((node) => `    ${node}`), "  end"];
     }),
-    ...[...edges].map(([edge, names]) => `  ${edge.replace("%", () => `"${names.join("<br>")}"`)}`),
+    ...[...edges].map(([edge, group]) => `  ${edge.replace("%", () => labelOfEdge(group))}`),
   ]
     .join("\n")
     .concat("\n");

@@ -85,13 +85,9 @@ function renderKeys(subject: string, { legal, refused }: KeyOptions, style: Styl
 
 /** Merges keys that are refused for the same reasons. For example, unkeyed state blocks every key. */
 function mergeByReasons(refused: KeyOptions["refused"]): KeyOptions["refused"] {
-  const alike = new Map<string, (typeof refused)[number][]>();
-  for (const option of refused) {
-    const reasons = option.refusals
-      .map(({ message, span }) => `${span.file}:${span.start} ${withoutKey(message, option.by)}`)
-      .join("\n");
-    alike.set(reasons, [...(alike.get(reasons) ?? []), option]);
-  }
+  const alike = Map.groupBy(refused, ({ by, refusals: why }) =>
+    why.map(({ message, span }) => `${span.file}:${span.start} ${withoutKey(message, by)}`).join("\n"),
+  );
   return [...alike.values()].map((group) => {
     const keys = group.map(({ by }) => by);
     const last = keys.pop() ?? "";

@@ -112,16 +112,13 @@ function imbalanceOf({ role, name, partitions, imbalance }: PredictedComponent):
 }
 
 function notChosen({ notChosen: unused, best }: Prediction): readonly string[] {
-  return [...new Set(unused.map(({ role }) => role))].map((role) => {
-    const moves = unused
-      .filter((one) => one.role === role)
-      .slice(0, ALTERNATIVES)
-      .map((one) =>
-        abbreviate(
-          one.moves.map((move) => `\`${move}\``),
-          " with ",
-        ),
-      );
+  return [...Map.groupBy(unused, ({ role }) => role)].map(([role, own]) => {
+    const moves = own.slice(0, ALTERNATIVES).map((one) =>
+      abbreviate(
+        one.moves.map((move) => `\`${move}\``),
+        " with ",
+      ),
+    );
     const why =
       best.components[best.bottleneck]?.role === role
         ? "The machines gain more in this plan."

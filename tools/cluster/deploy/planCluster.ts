@@ -116,8 +116,7 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
     owners.set(claimed, node);
     return claimed;
   };
-  const groups = [...new Set(servers.map(({ node }) => node))].flatMap((node) => {
-    const instances = servers.filter((instance) => instance.node === node);
+  const groups = [...Map.groupBy(servers, ({ node }) => node)].flatMap(([node, instances]) => {
     const old = before?.processes.filter((one) => nodeOfProcess(one) === printLogical(node)) ?? [];
     const placed = old.flatMap((one) => one.instances);
     const most = options.processes ?? (old.length < placed.length ? old.length : Infinity);

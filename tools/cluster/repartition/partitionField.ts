@@ -26,10 +26,8 @@ export function splitField(
   const entries = listEntries(owner, whole, partitions);
   const owners = entries.map((entry) => onlyOwner(name, entry));
   const ownersByKey = new Map<object, Map<unknown, number | undefined>>();
-  for (const [index, { container, keys }] of entries.entries()) {
-    const known = ownersByKey.get(container) ?? new Map<unknown, number | undefined>();
-    ownersByKey.set(container, known.set(keys.at(-1), owners[index]));
-  }
+  for (const [index, { container, keys }] of entries.entries())
+    ownersByKey.getOrInsertComputed(container, () => new Map()).set(keys.at(-1), owners[index]);
   const shareOf = (value: unknown, partition: number): unknown => {
     if (!isContainer(value)) return value;
     const share = emptyLike(value);
@@ -93,9 +91,8 @@ export function mergeField(name: string, values: readonly unknown[], keys: reado
     throw new MaintenanceRefusal(`${name} has different values${place} on two partitions.`);
   }
   const byKey = new Map<unknown, unknown[]>();
-  for (const container of containers) {
-    for (const [key, inner] of entriesOf(container)) byKey.set(key, [...(byKey.get(key) ?? []), inner]);
-  }
+  for (const container of containers)
+    for (const [key, inner] of entriesOf(container)) byKey.getOrInsert(key, []).push(inner);
   const whole = emptyLike(first);
   if (Array.isArray(whole)) whole.length = Math.max(...containers.map((array) => (array as unknown[]).length));
   for (const [key, inner] of byKey) put(whole, key, mergeField(name, inner, [...keys, key]));

@@ -118,7 +118,6 @@ async function loadSystem(
   const declared = systemModule === undefined ? undefined : systemIn(await importModule(systemModule));
   if (declared?.clients !== undefined) return { ...declared, schema };
   if (generated === undefined) throw new Error("The system has no clients.");
-  const modules: object[] = [];
-  for (const path of generated.modules) modules.push(await importModule(path));
+  const modules = await Array.fromAsync(generated.modules, (path) => importModule(path));
   return generateSystem(generated.spec, modules, "load", declared);
 }

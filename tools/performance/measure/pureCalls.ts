@@ -7,12 +7,10 @@ const names = new WeakMap<PureFunction, string>();
 
 /** Returns the name of the top-level constant that holds a function, which the loader has recorded. */
 function nameOfPure(declared: PureFunction): string {
-  const known = names.get(declared);
-  if (known !== undefined) return known;
-  const variables = [...(ambient.modules?.scopes.get(declared)?.[0] ?? [])];
-  const name = variables.find(([, value]) => value === declared)?.[0] ?? "";
-  names.set(declared, name);
-  return name;
+  return names.getOrInsertComputed(declared, () => {
+    const variables = [...(ambient.modules?.scopes.get(declared)?.[0] ?? [])];
+    return variables.find(([, value]) => value === declared)?.[0] ?? "";
+  });
 }
 
 /** Wraps the calls that handlers make themselves. Those inside a pure function belong to that function. */

@@ -87,8 +87,7 @@ export function loadsOf(
   calibration: Calibration,
   components: readonly Component[],
 ): readonly ComponentLoad[] {
-  const fragments = knownFragments.get(components) ?? describeFragments(role, components);
-  knownFragments.set(components, fragments);
+  const fragments = knownFragments.getOrInsertComputed(components, () => describeFragments(role, components));
   const priced = role.handlers.flatMap(({ name }) => {
     const handler = handlerProfile(profile, name);
     const own = fragments.filter((fragment) => fragment.handler === name);
@@ -438,9 +437,7 @@ export interface Busiest {
 const known = new WeakMap<ComponentLoad, Busiest[]>();
 
 export function busiestPartition(load: ComponentLoad, partitions: number, calibration: Calibration): Busiest {
-  const cached = known.get(load) ?? [];
-  known.set(load, cached);
-  return (cached[partitions] ??= divide(load, partitions, calibration));
+  return (known.getOrInsert(load, [])[partitions] ??= divide(load, partitions, calibration));
 }
 
 function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calibration: Calibration): Busiest {

@@ -122,11 +122,6 @@ function partitionsOf<Input, Output>(
   history: readonly Operation<Input, Output>[],
   { partition }: Pick<Model<never, Input, Output>, "partition">,
 ): readonly Partition<Input, Output>[] {
-  const partitions = new Map<unknown, Operation<Input, Output>[]>();
-  for (const operation of history) {
-    const key = partition?.(operation.input);
-    if (!partitions.has(key)) partitions.set(key, []);
-    partitions.get(key)?.push(operation);
-  }
+  const partitions = Map.groupBy(history, ({ input }) => partition?.(input));
   return [...partitions].sort(([, a], [, b]) => a.length - b.length).map(([key, operations]) => ({ key, operations }));
 }

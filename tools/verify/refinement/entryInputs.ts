@@ -101,8 +101,7 @@ function* swapsOf({ inputs }: Step, isLoop: boolean): Generator<Swap, undefined>
  * The inputs do not say where an iteration begins, so this assumes that all iterations draw alike.
  */
 function* swapsOfIterations(inputs: readonly RecordedInput[]): Generator<Swap, undefined> {
-  const kinds = [...new Set(inputs.map(({ kind }) => kind))];
-  const positionsByKind = kinds.map((kind) => [...inputs.keys()].filter((i) => inputs[i]?.kind === kind));
+  const positionsByKind = [...Map.groupBy(inputs.keys(), (i) => inputs[i]?.kind).values()];
   for (let count = Math.floor(inputs.length / 2); count >= 2; count--) {
     const repeated = positionsByKind.filter(({ length }) => length % count === 0);
     // With one kind of input, single swaps make progress, and these would only use up the replays.

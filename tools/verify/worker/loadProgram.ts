@@ -34,8 +34,7 @@ export async function loadProgram(
   const first = evaluate("clients");
   const load = (path: string): Promise<Module> => first(path).import();
   const declared = runModule === undefined ? undefined : systemIn(await load(runModule));
-  const modules: object[] = [];
-  for (const path of roleModules) modules.push(await load(path));
+  const modules = await Array.fromAsync(roleModules, load);
   const reloaderOf =
     (workload: Workload): LoadedCode["reload"] =>
     (isRewritten, seed) => {

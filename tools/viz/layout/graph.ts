@@ -8,13 +8,8 @@ export type Bundle = Pick<Line, "ends" | "internal" | "messages"> & { readonly s
 
 export function bundleMessages({ cards, messages }: Scene): readonly Bundle[] {
   const isOutside = (id: string): boolean => cards.some((card) => card.external && card.id === id);
-  const routes = new Map<string, SceneMessage[]>();
-  for (const message of messages) {
-    const { from, to, kind } = message;
-    if (from === to) continue;
-    const route = JSON.stringify([kind, ...[from, to].sort()]);
-    routes.set(route, [...(routes.get(route) ?? []), message]);
-  }
+  const crossing = messages.filter(({ from, to }) => from !== to);
+  const routes = Map.groupBy(crossing, ({ from, to, kind }) => JSON.stringify([kind, ...[from, to].sort()]));
   return [...routes.values()].flatMap((group) => {
     const [first] = group;
     if (first === undefined) return [];

@@ -31,12 +31,6 @@ export function findUnmatched(run: SimulatedRun, steps: ReadonlyMap<Activation, 
 
 /** Returns the multiset difference of `items` and `others`. */
 function without<T>(items: readonly T[], contentOf: (item: T) => string, others: readonly string[]): readonly T[] {
-  const taken = new Map<string, number>();
-  for (const content of others) taken.set(content, (taken.get(content) ?? 0) + 1);
-  return items.filter((item) => {
-    const content = contentOf(item);
-    const left = taken.get(content) ?? 0;
-    taken.set(content, left - 1);
-    return left <= 0;
-  });
+  const left = Map.groupBy(others, (content) => content);
+  return items.filter((item) => left.get(contentOf(item))?.pop() === undefined);
 }

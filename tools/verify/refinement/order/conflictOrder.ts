@@ -196,11 +196,9 @@ function conflictingWrites(
   current: ActivationAccess,
   touches: readonly ActivationAccess[],
 ): ReadonlyMap<number, readonly ActivationAccess[]> {
-  const byActivation = new Map<number, ActivationAccess[]>();
-  for (const touch of touches) {
-    const { activation, access } = touch;
-    if (access.kind === "read" || activation === current.activation || !conflict(current.access, access)) continue;
-    byActivation.set(activation.id, [...(byActivation.get(activation.id) ?? []), touch]);
-  }
-  return byActivation;
+  const writes = touches.filter(
+    ({ activation, access }) =>
+      access.kind !== "read" && activation !== current.activation && conflict(current.access, access),
+  );
+  return Map.groupBy(writes, ({ activation }) => activation.id);
 }

@@ -65,14 +65,8 @@ function addChannelEdges(graph: ActivationGraph, first: Consumption, second: Con
 
 /** Returns, for each sender and receiver, the messages that `@Fifo` handlers consumed, in order. */
 function fifoChannels(run: SimulatedRun): Iterable<readonly Consumption[]> {
-  const channels = new Map<string, Consumption[]>();
-  for (const consumption of consumptions(run.activations)) {
-    const { from, to, handler } = consumption.message;
-    if (!isFifo(run, to.role, handler)) continue;
-    const name = `${String(from.number)} ${String(to.number)}`;
-    channels.set(name, [...(channels.get(name) ?? []), consumption]);
-  }
-  return channels.values();
+  const ordered = consumptions(run.activations).filter(({ message }) => isFifo(run, message.to.role, message.handler));
+  return Map.groupBy(ordered, ({ message: { from, to } }) => `${String(from.number)} ${String(to.number)}`).values();
 }
 
 /** Orders start and recovery handlers before all other activations of their incarnation. */

@@ -3,7 +3,7 @@
  * exhaust its memory, and Jest's synchronous transformer can wait for the result.
  */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
@@ -28,19 +28,15 @@ const MAX_RESTARTS = 12;
 
 /** Returns the report, or an error message if the process produced none. */
 export function spawnVerifier(job: VerificationJob): VerificationReport | string {
-  const directory = mkdtempSync(join(tmpdir(), "riven-verifier-"));
-  const activationFile = join(directory, "activation");
+  using directory = mkdtempDisposableSync(join(tmpdir(), "riven-verifier-"));
+  const activationFile = join(directory.path, "activation");
   const fatal: string[] = [];
-  try {
-    for (;;) {
-      writeFileSync(activationFile, "");
-      const result = spawnOnce({ ...job, fatal }, activationFile);
-      const running = readFileSync(activationFile, "utf8").trim();
-      if (typeof result !== "string" || running === "" || result === TIMED_OUT || fatal.push(running) > MAX_RESTARTS)
-        return result;
-    }
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
+  for (;;) {
+    writeFileSync(activationFile, "");
+    const result = spawnOnce({ ...job, fatal }, activationFile);
+    const running = readFileSync(activationFile, "utf8").trim();
+    if (typeof result !== "string" || running === "" || result === TIMED_OUT || fatal.push(running) > MAX_RESTARTS)
+      return result;
   }
 }
 

@@ -1,6 +1,6 @@
 /** The page template and the SVG renderer. The package ships both prebuilt; a source checkout builds them on demand. */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempDisposableSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,13 +18,9 @@ const folder = fileURLToPath(new URL("page/", import.meta.url));
 
 export function builtPage(): BuiltPage {
   if (existsSync(join(folder, "page.html"))) return load(folder);
-  const scratch = mkdtempSync(join(tmpdir(), "riven-page-"));
-  try {
-    execFileSync(process.execPath, [join(folder, "build.mjs"), scratch], { stdio: ["ignore", "ignore", "inherit"] });
-    return load(scratch);
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "riven-page-"));
+  execFileSync(process.execPath, [join(folder, "build.mjs"), scratch.path], { stdio: ["ignore", "ignore", "inherit"] });
+  return load(scratch.path);
 }
 
 function load(from: string): BuiltPage {

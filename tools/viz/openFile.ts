@@ -1,16 +1,15 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 
 /** Opens a file in the system's default application. Resolves to false if the opener cannot be started. */
-export function openFile(file: string): Promise<boolean> {
+export async function openFile(file: string): Promise<boolean> {
   const [command, ...args] = openerFor(process.platform);
-  return new Promise((resolve) => {
-    const child = spawn(command, [...args, file], { detached: true, stdio: "ignore" });
-    child.once("error", () => resolve(false));
-    child.once("spawn", () => {
-      child.unref();
-      resolve(true);
-    });
-  });
+  const child = spawn(command, [...args, file], { detached: true, stdio: "ignore" });
+  child.unref();
+  return once(child, "spawn").then(
+    () => true,
+    () => false,
+  );
 }
 
 function openerFor(platform: NodeJS.Platform): readonly [string, ...string[]] {

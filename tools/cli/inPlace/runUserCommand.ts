@@ -1,6 +1,6 @@
 /** Runs the command after `--`, for `riven verify` and `riven plan`. */
 import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { addAbortListener, once } from "node:events";
 import { pathToFileURL } from "node:url";
 import { ownLoader, ownModule } from "../../../plugin/loader/ownModule.ts";
 import { errorText } from "../../errorText.ts";
@@ -48,8 +48,7 @@ export async function runUserCommand(
     // A process that the command has started may outlive it, and would keep these open.
     for (const stream of [child.stdout, child.stderr]) stream.destroy();
   };
-  if (interruption?.aborted === true) stop();
-  interruption?.addEventListener("abort", stop);
+  using _listener = interruption && addAbortListener(interruption, stop);
   try {
     const [code, signal] = (await once(child, "close")) as [number | null, string | null];
     if (code === 0) return undefined;
@@ -59,7 +58,5 @@ export async function runUserCommand(
       `Cannot run ${program}: ${errorText(error)}`,
       "Put the whole command after --, without quotes around it.",
     );
-  } finally {
-    interruption?.removeEventListener("abort", stop);
   }
 }

@@ -1,5 +1,5 @@
 /** Issues the certificates of a cluster from its own authority. Any other issuer works too. */
-import { randomBytes, webcrypto } from "node:crypto";
+import { KeyObject, randomBytes, webcrypto } from "node:crypto";
 import { mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TLS_FILES, uriOf } from "../../../runtime/index.ts";
@@ -22,9 +22,7 @@ export const SUBJECT = "O=Riven";
 /** Loads the library only when it is needed, because it is large. */
 async function library() {
   await import("reflect-metadata"); // the library expects the global polyfill
-  const x509 = await import("@peculiar/x509");
-  x509.cryptoProvider.set(webcrypto);
-  return x509;
+  return import("@peculiar/x509");
 }
 
 /** Validity begins an hour early, because clocks differ. */
@@ -35,12 +33,8 @@ function validity(days: number): { serialNumber: string; notBefore: Date; notAft
 }
 
 async function generateKeys(): Promise<{ readonly keys: webcrypto.CryptoKeyPair; readonly pem: string }> {
-  const { PemConverter } = await library();
   const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
-  return {
-    keys,
-    pem: `${PemConverter.encode(await webcrypto.subtle.exportKey("pkcs8", keys.privateKey), "PRIVATE KEY")}\n`,
-  };
+  return { keys, pem: KeyObject.from(keys.privateKey).export({ type: "pkcs8", format: "pem" }) };
 }
 
 export async function createAuthority(cluster: string): Promise<Authority> {

@@ -57,18 +57,16 @@ export class LocalCluster {
   readonly #authority: Authority;
   /** The live processes, by name. */
   readonly #children = new Map<string, ChildProcess>();
-  readonly #failure: Promise<never>;
+  readonly #failure = Promise.withResolvers<never>();
   /** While the processes end, they would report the loss of each other. */
   #isStopped = false;
-  #fail: (error: Error) => void = () => undefined;
 
   private constructor(options: LocalOptions, file: ClusterFile, authority: Authority) {
     this.file = file;
     this.data = join(options.directory, "@data");
     this.#options = options;
     this.#authority = authority;
-    this.#failure = new Promise((_, reject) => (this.#fail = reject));
-    this.#failure.catch(() => undefined); // the caller need not be waiting yet
+    this.#failure.promise.catch(() => undefined); // the caller need not be waiting yet
   }
 
   /** Writes the files of the cluster, and starts nothing. */
@@ -121,7 +119,7 @@ export class LocalCluster {
 
   /** Waits for `work`, or rejects if a process ends by itself first. */
   unlessFailed<T>(work: Promise<T>): Promise<T> {
-    return Promise.race([this.#failure, work]);
+    return Promise.race([this.#failure.promise, work]);
   }
 
   /** Ends a process, if it is alive. The cluster continues without it until the next {@link start}. */
@@ -136,7 +134,7 @@ export class LocalCluster {
   /** Ends all processes. By default they do not drain, because their data is about to be deleted. */
   async stop(signal?: NodeJS.Signals): Promise<void> {
     this.#isStopped = true;
-    this.#fail(new Error("The cluster has been stopped."));
+    this.#failure.reject(new Error("The cluster has been stopped."));
     await Promise.all(this.file.processes.map(({ name }) => this.kill(name, signal)));
   }
 
@@ -164,12 +162,12 @@ export class LocalCluster {
       if (verbose || isProblem) log(line);
     };
     for (const input of [child.stdout, child.stderr]) if (input !== null) createInterface({ input }).on("line", onLine);
-    child.on("error", this.#fail);
+    child.on("error", this.#failure.reject);
     child.on("close", (code, signal) => {
       if (this.#children.get(name) !== child) return;
       this.#children.delete(name);
       const how = signal === null ? `with exit code ${String(code)}` : `by ${signal}`;
-      this.#fail(new Error(`${name} has ended ${how}, so the cluster was stopped.`));
+      this.#failure.reject(new Error(`${name} has ended ${how}, so the cluster was stopped.`));
     });
   }
 }

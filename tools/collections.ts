@@ -22,3 +22,8 @@ export function mapValues<T>(
 ): Readonly<Record<string, T>> {
   return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value, name)]));
 }
+
+/** Follows a path of property names. A missing property gives `undefined`. */
+export function valueAt(value: unknown, path: readonly string[]): unknown {
+  return path.reduce((outer, name): unknown => Reflect.get(Object(outer) as object, name), value);
+}

@@ -1,6 +1,7 @@
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { ExternalEvent, NodeSnapshot, Snapshot } from "../../decorators/snapshot.ts";
 import { type DeployedInstance, type Deployment, roleOf } from "../../runtime/index.ts";
+import { entry } from "../collections.ts";
 
 /**
  * Presents the nodes of a simulated cluster to invariants. One snapshot serves a whole run: it caches a view of each
@@ -35,18 +36,12 @@ export class ClusterSnapshot implements Snapshot {
       if (only === undefined || partitions.length > 0 || components.length > 0)
         throw new Error(`${name} is rewritten here, but invariants apply to the original protocol.`);
       // The instance's class is the role's class.
-      return this.#viewOf(only) as NodeSnapshot<Role>;
+      return entry(this.#views, only, () => this.#inspect(only)) as NodeSnapshot<Role>;
     });
   }
 
   /** Discards the cached view of an instance whose state may have changed. */
   invalidate(instance: DeployedInstance): void {
     this.#views.delete(instance);
-  }
-
-  #viewOf(instance: DeployedInstance): object {
-    const known = this.#views.get(instance) ?? this.#inspect(instance);
-    this.#views.set(instance, known);
-    return known;
   }
 }

@@ -7,6 +7,7 @@ import { median } from "../../performance/measure/statistics.ts";
 import type { Context } from "../context.ts";
 import { displayPath } from "../folder.ts";
 import type { Outcome } from "../outcome.ts";
+import { printShare } from "../plan/renderThreads.ts";
 import type { EditTrial } from "./commandRunner.ts";
 import type { RecordedRun } from "./recordCommand.ts";
 import { unifiedDiff } from "./unifiedDiff.ts";
@@ -71,7 +72,7 @@ export function reportPlan(plan: CommandPlan, { io, colours }: Context): Outcome
     span: { ...call.span, file: displayPath(call.span.file, io.cwd) },
   });
   const describe = (call: BusyCall): string =>
-    `${call.name} at ${relative(call).span.file}:${String(call.span.line)} takes ${percent(call.share)}`;
+    `${call.name} at ${relative(call).span.file}:${String(call.span.line)} takes ${printShare(call.share)}`;
   const describeEdit = ({ calls, handler }: ProposedEdit): string =>
     `${calls.map(describe).join(", and ")}, below the handler ${handler}`;
   const diffOf = ({ files }: ProposedEdit): string =>
@@ -97,7 +98,7 @@ export function reportPlan(plan: CommandPlan, { io, colours }: Context): Outcome
         .slice(0, MOST_REFUSALS)
         .map((call) => `${describe(call)}, but ${call.reason}${call.code === undefined ? "" : ` (${call.code})`}.`),
     ];
-    const small = `No call in the project takes ${percent(LEAST_SHARE)} of that.${busiest ? ` The busiest, ${describe(busiest)}.` : ""}`;
+    const small = `No call in the project takes ${printShare(LEAST_SHARE)} of that.${busiest ? ` The busiest, ${describe(busiest)}.` : ""}`;
     const items = reasons.length > 0 ? reasons.map((reason) => wrap(reason, "- ", "  ")) : [wrap(small)];
     return {
       text: [wrap(opening), items.join("\n"), colours.bold("Riven has found no edit that gains.")].join("\n\n"),
@@ -128,8 +129,4 @@ function describeTimes(seconds: EditTrial["seconds"]): string {
     `Those are the medians of ${count(seconds.length, "pair")} of runs, ` +
     `whose gains range from ${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}.`
   );
-}
-
-function percent(share: number): string {
-  return `${(share * 100).toFixed(0)} %`;
 }

@@ -1,5 +1,6 @@
 /** Describes how activations use the state, in enough detail to tell which of them would leave a partition. */
 import type { ComponentHost } from "../../../runtime/index.ts";
+import { valueAt } from "../../collections.ts";
 import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
 import type { FieldSize } from "./measurements.ts";
 
@@ -53,9 +54,10 @@ export class StateHistory {
   /** Measures the fields of the instance as they are now. */
   sizes(): { readonly [field: string]: FieldSize } {
     const fields = Object.fromEntries(this.host.fields.map(({ name, value }) => [name, value]));
-    const valueAt = (field: string): unknown =>
-      field.split(".").reduce((value: unknown, name): unknown => Reflect.get(Object(value) as object, name), fields);
-    return Object.fromEntries([...Object.keys(fields), ...this.parts].map((field) => [field, sizeOf(valueAt(field))]));
+
+    return Object.fromEntries(
+      [...Object.keys(fields), ...this.parts].map((field) => [field, sizeOf(valueAt(fields, field.split(".")))]),
+    );
   }
 
   #locate({ field, keys }: Path): Path {

@@ -8,7 +8,7 @@ import {
   isChannelControl,
 } from "../../../runtime/index.ts";
 import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
-import { sum, entry } from "../../collections.ts";
+import { entry, sum, valueAt } from "../../collections.ts";
 import { median } from "./statistics.ts";
 import type {
   Copy,
@@ -198,9 +198,7 @@ function handlerOf(station: Station, input: Input, variants: readonly Variant[])
   if (resumptionOf(handler) !== undefined)
     return [...recent].findLast((name) => own.some((one) => one.name === name)) ?? own[0]?.name ?? handler;
   const decoded = input.kind === "message" && own.length > 0 ? decodePayload(input.message.payload) : undefined;
-  const columnAt = (path: readonly string[]): unknown =>
-    path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
-  const name = own.find(({ path, value }) => path === undefined || columnAt(path) === value)?.name ?? handler;
+  const name = own.find(({ path, value }) => path === undefined || valueAt(decoded, path) === value)?.name ?? handler;
   recent.delete(name);
   recentHandlers.set(station, recent.add(name));
   return name;

@@ -133,7 +133,7 @@ export class SimulatedStorage<Owner> implements Storage {
     this.#stable = entries.length;
   }
 
-  ownersFrom(position: number): readonly Owner[] {
-    return this.#entries.slice(position).map(({ owner }) => owner);
+  get owners(): readonly Owner[] {
+    return this.#entries.map(({ owner }) => owner);
   }
 }

@@ -25,11 +25,11 @@ export function satisfyAssumptions(
     const determinants = second !== undefined || only.from.some((one) => dependents.includes(one)) ? [] : only.from;
     for (const one of determinants) settle(one, [...dependents, column]);
     const argument = determinants
-      .map((one) => printDeterminant(one === SENDER ? sender : read(payload, one.split("."))))
+      .map((one) => printDeterminant(one === SENDER ? sender : columnAt(payload, one.split("."))))
       .join("\n");
     const path = column.split(".");
-    const parent = read(payload, path.slice(0, -1));
-    const value = read(payloadFor(`${column}\n${argument}`, only.handlers), path);
+    const parent = columnAt(payload, path.slice(0, -1));
+    const value = columnAt(payloadFor(`${column}\n${argument}`, only.handlers), path);
     if (isObject(parent)) parent[path.at(-1) ?? ""] = value;
   };
   for (const { to } of dependencies) settle(to, []);
@@ -45,7 +45,7 @@ export function determinesSender(dependencies: readonly Dependency[]): boolean {
   return dependencies.some(({ to }) => to === SENDER);
 }
 
-function read(value: unknown, path: readonly string[]): unknown {
+export function columnAt(value: unknown, path: readonly string[]): unknown {
   return path.reduce((whole, step) => (isObject(whole) ? whole[step] : undefined), value);
 }
 

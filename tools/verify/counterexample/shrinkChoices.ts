@@ -1,4 +1,5 @@
 /** Shrinks a failing run by shrinking its choices. The caller defines how to run a candidate and when it fails. */
+import { mapValues } from "../../collections.ts";
 import type { Choices, Concern } from "../../simulator/index.ts";
 
 /** The result of running a candidate. */
@@ -111,15 +112,7 @@ function lowerNumbers(current: Current, replaceBy: Replace): void {
 
 /** Drops trailing zeros, which an exhausted list yields anyway. */
 function withoutTrailingZeros(choices: Choices): Choices {
-  const shortened = (list: readonly number[]): readonly number[] =>
-    list.slice(0, list.findLastIndex((choice) => choice !== 0) + 1);
-  return {
-    schedule: shortened(choices.schedule),
-    network: shortened(choices.network),
-    workload: shortened(choices.workload),
-    faults: shortened(choices.faults),
-    batches: shortened(choices.batches),
-  };
+  return mapValues(choices, (list) => list.slice(0, list.findLastIndex((choice) => choice !== 0) + 1)) as Choices;
 }
 
 function normalised<T extends Trial>(trial: T): T {

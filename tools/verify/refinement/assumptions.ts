@@ -3,7 +3,7 @@ import { describeDependencies } from "../../../decorators/markers.ts";
 import type { Dependency } from "../../../decorators/markerTypes.ts";
 import { decodePayload, printPayload } from "../../../runtime/index.ts";
 import type { LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
-import { printDeterminant } from "../../simulator/workload/assumptions.ts";
+import { columnAt, printDeterminant } from "../../simulator/workload/assumptions.ts";
 import { describeMessage } from "../describe.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -43,12 +43,7 @@ function assumptionsAbout({ deployment }: SimulatedRun, { to, handler }: Logical
 
 function columnOf({ from, payload }: LogicalMessage, column: string): unknown {
   if (column === "from.id") return from.id;
-  return column
-    .split(".")
-    .reduce<unknown>(
-      (whole, step) => (typeof whole === "object" && whole !== null ? Reflect.get(whole, step) : undefined),
-      decodePayload(payload),
-    );
+  return columnAt(decodePayload(payload), column.split("."));
 }
 
 function describe({ from, to }: Dependency, earlier: LogicalMessage, later: LogicalMessage): Problem {

@@ -187,7 +187,7 @@ function perform(
     }
     case "restart": {
       const instance = instanceOf(original, action.restart.node);
-      const surviving = observer.onCrash(action.restart, cluster.storageOf(instance).ownersFrom(0));
+      const surviving = observer.onCrash(action.restart, cluster.storageOf(instance).owners);
       if (surviving === undefined) return false;
       cluster.crash(instance, surviving, action.restart.ended + 1);
       // A node that stores nothing starts afresh, but only the first of its copies lists the start handlers.

@@ -75,7 +75,7 @@ it("records the owner of each record", () => {
   storage.append(record(1));
   storage.owner = "b";
   storage.append(record(2));
-  expect(storage.ownersFrom(0)).toEqual(["a", "b"]);
+  expect(storage.owners).toEqual(["a", "b"]);
   expect(storage.recordsFrom(1)).toEqual([record(2)]);
 });
 

@@ -5,16 +5,13 @@ import type { Lifeline } from "./diagram.ts";
 
 export class Lifelines {
   readonly lifelines: readonly Lifeline[];
-  readonly #indexes = new Map<DeployedInstance, number>();
-  readonly #deployment: Deployment;
+  readonly #instances: readonly DeployedInstance[];
 
   constructor(deployment: Deployment, participants: ReadonlySet<DeployedInstance>) {
-    this.#deployment = deployment;
     const isExternal = ({ role }: DeployedInstance): boolean => deployment.roles.get(role)?.external === true;
     const instances = deployment.instances.filter((instance) => participants.has(instance));
-    const ordered = [...instances.filter(isExternal), ...instances.filter((instance) => !isExternal(instance))];
-    ordered.forEach((instance, index) => this.#indexes.set(instance, index));
-    this.lifelines = ordered.map((instance) => ({
+    this.#instances = [...instances.filter(isExternal), ...instances.filter((instance) => !isExternal(instance))];
+    this.lifelines = this.#instances.map((instance) => ({
       node: instance.id,
       instance: instanceLabel(deployment, instance),
       external: isExternal(instance),
@@ -22,17 +19,15 @@ export class Lifelines {
   }
 
   indexOf(instance: DeployedInstance): number {
-    const index = this.#indexes.get(instance);
-    if (index === undefined) throw new Error(`${instance.id} has no lifeline in the diagram.`);
+    const index = this.#instances.indexOf(instance);
+    if (index < 0) throw new Error(`${instance.id} has no lifeline in the diagram.`);
     return index;
   }
 
   /** Returns the first lifeline of a node. */
   ofNode(node: LogicalAddress): number | undefined {
-    const found = this.#deployment.instances.find(
-      (instance) => instance.role === node.role && instance.id === node.id && this.#indexes.has(instance),
-    );
-    return found && this.#indexes.get(found);
+    const index = this.#instances.findIndex(({ role, id }) => role === node.role && id === node.id);
+    return index < 0 ? undefined : index;
   }
 }
 

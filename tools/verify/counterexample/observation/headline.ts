@@ -1,5 +1,6 @@
 /** Says in one sentence what the clients saw, and what the original does instead. */
 import { decodePayload, printInOrder } from "../../../../runtime/index.ts";
+import { valueAt } from "../../../collections.ts";
 import type { ExternalStep, SimulatedRun } from "../../../simulator/index.ts";
 import { abbreviate } from "../../abbreviate.ts";
 import type { Headline, Problem } from "../../verdict.ts";
@@ -184,10 +185,6 @@ function pathToDifference(actual: unknown, expected: unknown): readonly string[]
 function propertiesOf(value: unknown): readonly string[] {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return [];
   return Array.isArray(value) && printInOrder(value).length <= LONGEST_VALUE ? [] : Object.keys(value);
-}
-
-function valueAt(value: unknown, path: readonly string[]): unknown {
-  return path.reduce<unknown>((outer, name) => Reflect.get(Object(outer) as object, name), value);
 }
 
 /** Abbreviates two texts so that both still show their first difference. */

@@ -171,7 +171,7 @@ class HistoryReplay {
 
   #restart({ node, ended }: Restart): void {
     const instance = instanceOf(this.#original, node);
-    const writers = this.#cluster.storageOf(instance).ownersFrom(0);
+    const writers = this.#cluster.storageOf(instance).owners;
     const firstLost = writers.findIndex((writer) => typeof writer === "object" && isLostUnnoticed(writer));
     this.#cluster.crash(instance, firstLost < 0 ? writers.length : firstLost, ended + 1);
     this.#start(instance, ended + 1);

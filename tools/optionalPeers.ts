@@ -1,34 +1,26 @@
-/** Loads the optional peer dependencies, which are too large to install for every user. */
+/** Loads the one optional peer dependency, which is too large to install for every user. */
 import { UsageError } from "./usageError.ts";
 
-/** The supported major version of each optional peer in package.json. */
-export const OPTIONAL_PEERS = { "@hpcc-js/wasm-graphviz": 1 } as const;
+const NAME = "@hpcc-js/wasm-graphviz";
 
 /**
- * Calls `load`, which imports the package `name`.
+ * Calls `load`, which imports Graphviz.
  *
- * @param purpose The subject of the error message, such as "Drawing HTML or SVG".
  * @throws UsageError with the install command, if the package is not installed.
  */
-export async function importOptionalPeer<T>(
-  purpose: string,
-  name: keyof typeof OPTIONAL_PEERS,
-  load: () => Promise<T>,
-): Promise<T> {
-  try {
-    return await load();
-  } catch (error) {
-    if (!reportsMissing(error, name)) throw error;
+export function importOptionalPeer<T>(load: () => Promise<T>): Promise<T> {
+  return load().catch((error: unknown) => {
+    if (!reportsMissing(error)) throw error;
     throw new UsageError(
-      `${purpose} requires the optional package ${name}.`,
-      `Run: npm install --save-dev ${name}@${String(OPTIONAL_PEERS[name])}`,
+      `Drawing HTML or SVG requires the optional package ${NAME}.`,
+      `Run: npm install --save-dev ${NAME}@1`,
     );
-  }
+  });
 }
 
 /** Matches the package name as well as the code, so that a broken installation keeps its own error. */
-function reportsMissing(error: unknown, name: string): boolean {
+function reportsMissing(error: unknown): boolean {
   if (typeof error !== "object" || error === null || !("code" in error) || !("message" in error)) return false;
   const isNotFound = error.code === "ERR_MODULE_NOT_FOUND" || error.code === "MODULE_NOT_FOUND";
-  return isNotFound && String(error.message).includes(`'${name}'`);
+  return isNotFound && String(error.message).includes(`'${NAME}'`);
 }

@@ -54,7 +54,6 @@ export class StateHistory {
   /** Measures the fields of the instance as they are now. */
   sizes(): { readonly [field: string]: FieldSize } {
     const fields = Object.fromEntries(this.host.fields.map(({ name, value }) => [name, value]));
-
     return Object.fromEntries(
       [...Object.keys(fields), ...this.parts].map((field) => [field, sizeOf(valueAt(fields, field.split(".")))]),
     );

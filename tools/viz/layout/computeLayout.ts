@@ -18,11 +18,7 @@ const VIEWPORT: Size = { width: 1100, height: 820 };
  * @throws UsageError if Graphviz is not installed.
  */
 export async function computeLayout(picture: Picture): Promise<Layouts> {
-  const peer = await importOptionalPeer(
-    "Drawing HTML or SVG",
-    "@hpcc-js/wasm-graphviz",
-    () => import("@hpcc-js/wasm-graphviz"),
-  );
+  const peer = await importOptionalPeer(() => import("@hpcc-js/wasm-graphviz"));
   const graphviz = await peer.Graphviz.load();
   const arranged = (view: View, direction: Arrangement["direction"]): Layout =>
     largest(

@@ -145,8 +145,6 @@ export interface Profile {
   readonly roles: { readonly [role: string]: RoleProfile };
   /** The mean number of messages, one after another, that a command takes. */
   readonly hops: number;
-  /** The CPU time of all nodes and clients together, in microseconds. */
-  readonly totalMicroseconds: number;
   readonly calibration: Calibration;
   readonly hasGeneratedClients: boolean;
   /** Present for services that can be called directly. */

@@ -80,8 +80,7 @@ export function takeProfile(
       return [name, { node: busiest.id, nodes: instances.length, handlers, sizes, ran, range: timed.rangeOf(busiest) }];
     });
   const failures = failuresOf(run, counter.ignored, deployment.system.generated !== undefined);
-  const { totalMicroseconds } = timed;
-  return { roles: Object.fromEntries(roles), hops, totalMicroseconds, problem, failures, coversPeriod };
+  return { roles: Object.fromEntries(roles), hops, problem, failures, coversPeriod };
 }
 
 function failuresOf(run: RunSummary, ignored: ReadonlyMap<string, number>, hasGeneratedClients: boolean): Failures {

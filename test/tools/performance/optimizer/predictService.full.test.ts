@@ -46,7 +46,7 @@ function handler(microseconds: number, changes: Partial<HandlerProfile> = {}): H
 function profileOf(handlers: { readonly [name: string]: HandlerProfile }, plain?: Profile["plain"]): Profile {
   const role = { node: "visits", nodes: 1, handlers, sizes: {}, ran: Object.keys(handlers), range: [1, 1] as const };
   const failures = { rejected: 0, error: undefined, unanswered: 0, ignored: 0, ignoredBy: undefined };
-  const common = { failures, hops: 2, totalMicroseconds: 1, hasGeneratedClients: true, coversPeriod: true };
+  const common = { failures, hops: 2, hasGeneratedClients: true, coversPeriod: true };
   return { ...common, roles: { Visits: role }, calibration: CALIBRATION, plain };
 }
 

@@ -1,7 +1,7 @@
 /** Converts a scene to Graphviz's DOT language. Line labels are nodes, so that nothing overlaps them. */
 import type { Line } from "./layout.ts";
 import { measureLabel, type CardMeasures, type Size } from "./measures.ts";
-import type { Scene, SceneMessage } from "./scene.ts";
+import type { Scene } from "./scene.ts";
 
 /** The messages between two cards, which share one line. Messages from a card to itself are not drawn. */
 export type Bundle = Pick<Line, "ends" | "internal" | "messages"> & { readonly size: Size };

@@ -143,13 +143,14 @@ function toBindable(text: string, file: string, options: BindOptions = {}): stri
   const hasTypes = options.buildSync !== undefined && /\.[cm]?tsx?$/.test(file);
   if (!hasTypes && !hasAwaitUsing(text)) return text;
   const { tsconfig, buildSync = (createRequire(import.meta.url)("esbuild") as typeof esbuild).buildSync } = options;
+  const typedLoader = file.endsWith("x") ? "tsx" : "ts";
   try {
     const { outputFiles } = buildSync({
       stdin: {
         contents: text,
         sourcefile: basename(file),
         resolveDir: dirname(file),
-        loader: hasTypes ? (file.endsWith("x") ? "tsx" : "ts") : "jsx",
+        loader: hasTypes ? typedLoader : "jsx",
       },
       ...(tsconfig !== undefined && { tsconfig }),
       outfile: `${file}.js`,

@@ -15,7 +15,8 @@ import { checkPredictor } from "./frontend/inPlace/checkPredictor.ts";
 import { readHandlers, type AheadHandler } from "./frontend/inPlace/readHandlers.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { Reporter } from "./frontend/reporter.ts";
-import { isSameSpan } from "./model/span.ts";
+import { distinctBy } from "./model/lists.ts";
+import { keyOf } from "./model/span.ts";
 
 export interface InPlaceResult {
   /** Absolute path of the project's root. The paths in spans are relative to it. */
@@ -62,7 +63,5 @@ export function compileInPlace(open: OpenProject): InPlaceResult {
 
 /** Several functions may reach one cause. */
 export function withoutRepeats(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
-  const firstLike = ({ code, span }: Diagnostic): Diagnostic | undefined =>
-    diagnostics.find((other) => other.code === code && isSameSpan(other.span, span));
-  return diagnostics.filter((diagnostic) => firstLike(diagnostic) === diagnostic);
+  return distinctBy(diagnostics, ({ code, span }) => `${code} ${keyOf(span)}`);
 }

@@ -173,9 +173,8 @@ export class EditProposer {
     if (++this.#checks > MOST_CHECKS) return { reason: `Riven checks at most ${String(MOST_CHECKS)} edits` };
     const names = functions.map(({ name }) => name);
     this.progress(`checking ${names.join(", ")} in ${labelOf(handler)} ...`);
-    const files = [...new Set(edits.map(({ span }) => span.file))].map((path): EditedFile => {
+    const files = [...Map.groupBy(edits, ({ span }) => span.file)].map(([path, own]): EditedFile => {
       const before = open.program.getSourceFile(path)?.text ?? "";
-      const own = edits.filter(({ span }) => span.file === path);
       return { path, before, after: applyEdits(before, own), edits: own };
     });
     const edited = open.withTexts(new Map(files.map(({ path, after }) => [path, after])));
@@ -216,7 +215,7 @@ function refusalBy({ code, message, span }: Diagnostic): Refusal {
 }
 
 function overlaps(first: HotCall, second: HotCall): boolean {
-  return [...first.stacks].some((stack) => second.stacks.has(stack));
+  return !first.stacks.isDisjointFrom(second.stacks);
 }
 
 function describe({ call, share }: HotCall): BusyCall {

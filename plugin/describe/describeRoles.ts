@@ -1,7 +1,7 @@
 /** Describes the roles of a protocol as plain JSON, which `riven explain` prints or renders as text. */
 import { printReason, type Reason } from "../model/reason.ts";
 import { printEffect, usesDrawn, printSend, type Access, type HandlerBody, type WriteEffect } from "../model/effect.ts";
-import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
+import { type Field, type Handler, type Protocol, type Role, sendsIn } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
 import type { Cell } from "../model/term.ts";
 import { printCell, printTerm } from "../model/printTerm.ts";
@@ -75,7 +75,7 @@ export function describeHandler(handler: Handler, name: DisplayName): HandlerDes
     signature: printSignature(handler),
     reads: body === undefined ? [] : reads(body),
     writes: body === undefined ? [] : writes(body),
-    sends: body === undefined ? [] : distinct(sends(handler.name, body)),
+    sends: distinct(sendsIn(handler).map((send) => printSend(handler.name, send))),
     effects: body === undefined ? [] : body.effects.map((effect) => printEffect(effect)),
     opaque: body === undefined ? [] : problems(body.opaque),
     mayThrow: body === undefined ? [] : problems(body.throws),
@@ -124,10 +124,6 @@ function writes(body: HandlerBody): readonly string[] {
       ? `${printBriefly(cell)} (any use counts as a write, because the constructor takes an input)`
       : `${operation} ${printBriefly(cell)}`;
   return distinct(body.effects.flatMap((effect) => (effect.kind === "write" ? print(effect) : [])));
-}
-
-function sends(handler: string, { effects }: HandlerBody): readonly string[] {
-  return effects.flatMap((effect) => (effect.kind === "send" ? [printSend(handler, effect)] : []));
 }
 
 function place(span: Span, name: DisplayName): string {

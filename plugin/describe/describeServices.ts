@@ -15,13 +15,11 @@ export function describeServices(protocol: Protocol, { roles }: Rewrite): readon
       const predicted = functions.size === 0 ? "" : `, with predictors for ${list([...functions])}`;
       return [`${component.role} runs whole on one thread${predicted}.`];
     }
-    const methodsByKey = new Map<string, readonly string[]>();
-    for (const [method, key] of Object.entries(component.partitioning?.keys ?? {})) {
-      const text = printKey(key, rotates(component, method));
-      methodsByKey.set(text, [...(methodsByKey.get(text) ?? []), method]);
-    }
+    const methodsByKey = Map.groupBy(Object.entries(component.partitioning?.keys ?? {}), ([method, key]) =>
+      printKey(key, rotates(component, method)),
+    );
     const keys = [...methodsByKey].map(([key, methods]) =>
-      methodsByKey.size === 1 ? key : `${key} in ${list(methods)}`,
+      methodsByKey.size === 1 ? key : `${key} in ${list(methods.map(([method]) => method))}`,
     );
     return keys.length === 0 ? [] : [`${component.role} is partitioned by ${keys.join(", and by ")}.`];
   });

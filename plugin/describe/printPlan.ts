@@ -28,8 +28,8 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
     ...roles.map(({ role }) => ({ file: role.file, clause: printImportOf(role) })),
     ...declarationsIn(predictors).map((used) => ({ file: used.file, clause: printClause(used) })),
   ];
-  const imports = [...new Set(imported.map(({ file }) => file))].map((file) => {
-    const clauses = [...new Set(imported.filter((name) => name.file === file).map(({ clause }) => clause))];
+  const imports = [...Map.groupBy(imported, ({ file }) => file)].map(([file, names]) => {
+    const clauses = [...new Set(names.map(({ clause }) => clause))];
     return `import { ${clauses.sort().join(", ")} } from ${JSON.stringify(specifierOf(file, folder, ending))};`;
   });
   const plans = roles.flatMap(({ role, components }) => [

@@ -5,8 +5,11 @@
 import { traceSegment, type TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { isThisOrSuper } from "../frontend/desugar/nodes.ts";
+import { resolveAlias } from "../frontend/syntax/declarationOf.ts";
 import { isReference, referencedSymbol } from "../frontend/syntax/references.ts";
 import type { Forward } from "../model/component.ts";
+import { keywordOf } from "./component/classHead.ts";
 import { findNodes, rangeOf } from "./text/ranges.ts";
 
 export interface Misbound {
@@ -52,11 +55,8 @@ export function checkNames(
     const position = sourcePositionOf(node);
     return position && names.get(position.file)?.get(position.start);
   };
-  const declarationsOf = (identifier: ts.Identifier): readonly ts.Declaration[] => {
-    const symbol = referencedSymbol(identifier, checker);
-    const isAlias = symbol !== undefined && (symbol.flags & ts.SymbolFlags.Alias) !== 0;
-    return (isAlias ? checker.getAliasedSymbol(symbol) : symbol)?.declarations ?? [];
-  };
+  const declarationsOf = (identifier: ts.Identifier): readonly ts.Declaration[] =>
+    resolveAlias(referencedSymbol(identifier, checker), checker)?.declarations ?? [];
   const isAt = ({ file: path, start }: Forward["region"], position: SourcePosition | undefined): boolean =>
     position?.file.fileName === posix.join(root, path) && position.start === start;
 
@@ -130,12 +130,6 @@ function baseNamedBy(first: ts.Identifier): ts.Identifier | undefined {
   return ts.isPropertyAccessExpression(base) && ts.isIdentifier(base.name) ? base.name : undefined;
 }
 
-function keywordOf(node: ts.ClassDeclaration): ts.Node {
-  return node.getChildren().find(({ kind }) => kind === ts.SyntaxKind.ClassKeyword) ?? node;
-}
-
-function isMemberOfNode(identifier: ts.Identifier): boolean {
-  const { parent } = identifier;
-  const { ThisKeyword, SuperKeyword } = ts.SyntaxKind;
-  return ts.isPropertyAccessExpression(parent) && [ThisKeyword, SuperKeyword].includes(parent.expression.kind);
+function isMemberOfNode({ parent }: ts.Identifier): boolean {
+  return ts.isPropertyAccessExpression(parent) && isThisOrSuper(parent.expression);
 }

@@ -12,3 +12,10 @@ export class EmissionError extends Error {
     this.details = details;
   }
 }
+
+export function roleNotExported(name: string, span: Span): EmissionError {
+  return new EmissionError(`role \`${name}\` is not exported`, span, {
+    label: "generated code must import this class",
+    help: `export \`${name}\`.`,
+  });
+}

@@ -1,5 +1,6 @@
 import { ts } from "ts-morph";
 import { freshName } from "../analysis/slicing/freshNames.ts";
+import { cached } from "../model/lookUp.ts";
 import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
 import { classRoles, findRole, type Protocol, type Role } from "../model/protocol.ts";
@@ -92,8 +93,7 @@ function avoidNames(reserved: readonly string[]): (imported: ImportedName) => Im
   const locals = new Map<string, string>();
   return (imported) => {
     const key = JSON.stringify([imported.specifier, imported.name]);
-    const local = locals.get(key) ?? freshName([imported.local, `${imported.local}Class`], taken);
-    locals.set(key, local);
+    const local = cached(locals, key, () => freshName([imported.local, `${imported.local}Class`], taken));
     taken.add(local);
     return { ...imported, local };
   };

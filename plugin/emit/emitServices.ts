@@ -1,5 +1,6 @@
 import { ts } from "ts-morph";
 import type { Loading } from "../core/declarations.ts";
+import { baseOf } from "../frontend/desugar/nodes.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import { unwrapped } from "../frontend/syntax/references.ts";
 import type { Protocol } from "../model/protocol.ts";
@@ -9,6 +10,7 @@ import { printOriginals } from "./emitConstants.ts";
 import { hasJournals } from "./listParts.ts";
 import { exportedName, printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
+import { isConstant } from "./source/exposure.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printTableKey } from "./text/names.ts";
 import { ValueImports } from "./valueImports.ts";
@@ -95,11 +97,8 @@ function depthOfForeignBase(service: ts.ClassDeclaration, { sources }: OutputCon
 
 /** Returns what a class extends, or what `const Typed = EventEmitter as new () => Events` stands for. */
 function baseOrAliasOf(declaration: ts.Declaration): ts.Expression | undefined {
-  if (ts.isClassDeclaration(declaration))
-    return declaration.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]
-      ?.expression;
-  const isConstant = (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0;
-  return isConstant && ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
+  if (ts.isClassDeclaration(declaration)) return baseOf(declaration);
+  return isConstant(declaration) && ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
 }
 
 /**

@@ -4,7 +4,7 @@ import { freshName } from "../analysis/slicing/freshNames.ts";
 import { isReference } from "../frontend/syntax/references.ts";
 import { isRewritten, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
-import { EmissionError } from "./emissionError.ts";
+import { roleNotExported } from "./emissionError.ts";
 import type { ViaPackage } from "./packageImports.ts";
 import type { ProgramSources } from "./source/sources.ts";
 import type { ImportedName } from "./text/imports.ts";
@@ -88,12 +88,7 @@ export function originalRole(role: Role, context: OutputContext): ImportedName {
   const node = sources.classOf(role);
   const symbol = sources.checker.getTypeAtLocation(node).getSymbol();
   const name = symbol && sources.exportName(symbol, node.getSourceFile());
-  if (name === undefined) {
-    throw new EmissionError(`role \`${role.name}\` is not exported`, role.nameSpan, {
-      label: "generated code must import this class",
-      help: `export \`${role.name}\`.`,
-    });
-  }
+  if (name === undefined) throw roleNotExported(role.name, role.nameSpan);
   return { ...importFrom(role.file, name, context), local: role.name };
 }
 

@@ -7,13 +7,13 @@ import { realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { resolveAlias } from "../frontend/syntax/declarationOf.ts";
 import { folderWith } from "../loader/folderWith.ts";
 import { listLoads, loadsSource, packagedModules } from "../frontend/project/loads.ts";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { RIVEN } from "../frontend/syntax/riven/rivenName.ts";
-import { relativePath } from "../frontend/syntax/source/relativePath.ts";
-import { spanOfOffsets } from "../frontend/syntax/source/spanOf.ts";
+import { spanOf } from "../frontend/syntax/source/spanOf.ts";
 import { EmissionError } from "./emissionError.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "./text/specifiers.ts";
@@ -51,8 +51,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
   const packages = [...modules].flatMap(([file, references]) =>
     references.filter(({ specifier }) => !isRelative(specifier) && !mayDiffer(specifier, file)),
   );
-  const target = (symbol: ts.Symbol): ts.Symbol =>
-    (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
+  const target = (symbol: ts.Symbol): ts.Symbol => resolveAlias(symbol, checker);
   const leadsTo = ({ specifier }: ImportedName, { fileName }: ts.SourceFile): boolean =>
     ([".ts", ".js", ""] as const).some((ending) => specifierOf(fileName, output, ending) === specifier);
   const declares = (imported: ImportedName, declaration: ts.Declaration): boolean => {
@@ -81,8 +80,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
       if (exported !== undefined) return { ...imported, specifier, name: exported.name };
     }
     if (!isForeign || imported.typeOnly) return imported;
-    const file = original.getSourceFile();
-    const span = spanOfOffsets(file, original.getStart(), original.end, relativePath(open.root, file.fileName));
+    const span = spanOf(original, open.root);
     throw new EmissionError("generated code cannot import a value from inside another package", span, {
       label: "an inherited member or a routing key needs this",
       help: `${ts.isStringLiteral(original) ? "move this import to" : "export it from"} the module by which the protocol imports that package.`,

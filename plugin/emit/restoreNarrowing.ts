@@ -7,13 +7,15 @@
 import { decodedMappings, encodedMappings, originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { isNonPublic } from "../frontend/desugar/nodes.ts";
+import { contains } from "../frontend/syntax/contains.ts";
+import { childrenOf } from "../frontend/syntax/walk.ts";
 import { linesOf } from "../loader/lines.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { FORMAT } from "../frontend/regions/types.ts";
 import { isAssigned, isWrapper } from "../frontend/syntax/references.ts";
 import { isScalar } from "../frontend/types/typeKinds.ts";
 import type { EmittedError } from "./checkEmitted.ts";
-import { isNonPublic } from "./source/exposure.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { largestNodes } from "./text/ranges.ts";
 import { parseType, rewriteType } from "./text/typeSyntax.ts";
@@ -73,11 +75,8 @@ function behaviourOf(text: string): string {
     if (ts.isShorthandPropertyAssignment(node))
       return describe(ts.factory.createPropertyAssignment(node.name, node.name));
     const { text: own, operator } = node as { readonly text?: string; readonly operator?: ts.SyntaxKind };
-    const parts: unknown[] = [node.kind, own, operator, ts.isOptionalChain(node)];
-    node.forEachChild((child) => {
-      if (child.kind !== ts.SyntaxKind.AnyKeyword) parts.push(describe(child));
-    });
-    return parts;
+    const parts = childrenOf(node).filter(({ kind }) => kind !== ts.SyntaxKind.AnyKeyword);
+    return [node.kind, own, operator, ts.isOptionalChain(node), ...parts.map(describe)];
   };
   return JSON.stringify(ts.createSourceFile("restored.ts", text, ts.ScriptTarget.Latest).statements.map(describe));
 }
@@ -154,8 +153,7 @@ function findInsertions(
       if (ts.isPropertyAssignment(node) && isMistyped(node.initializer, checker))
         return [insert(file, node.initializer.getStart(), "("), insert(file, node.end, ") as never")];
     }
-    const inner: Insertion[] = [];
-    node.forEachChild((child) => void inner.push(...visit(child)));
+    const inner = childrenOf(node).flatMap(visit);
     const original = inner.length === 0 && isReference(node) ? originalOf(node, map, program) : undefined;
     if (original === undefined) return inner;
     const assertion = assertionFor(node, original, checker);
@@ -177,9 +175,7 @@ function findInsertions(
 
 /** Tests whether the call that receives a callback has been given `any`, and does not merely await an assertion. */
 function hasAssertedReceiver({ parent }: ts.Node): boolean {
-  const hasAny = (node: ts.Node): boolean =>
-    node.kind === ts.SyntaxKind.AnyKeyword || node.forEachChild(hasAny) === true;
-  return hasAny(ts.findAncestor(parent, ts.isStatement) ?? parent);
+  return contains(ts.findAncestor(parent, ts.isStatement) ?? parent, ({ kind }) => kind === ts.SyntaxKind.AnyKeyword);
 }
 
 /** Parentheses would end an optional chain, so the object before its first `?.` gets a type that leads to `type`. */

@@ -1,4 +1,5 @@
 import { freshName } from "../analysis/slicing/freshNames.ts";
+import { cached } from "../model/lookUp.ts";
 import type { OutputContext } from "./outputClasses.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
 import { specifierOf } from "./text/specifiers.ts";
@@ -27,9 +28,7 @@ export class ValueImports {
     const key = `${specifier} ${name}`;
     const taken = new Set([...this.#declared, ...[...this.#imports.values()].map(({ local }) => local)]);
     const local = freshName([preferred, `${preferred}Component`], taken);
-    const imported = this.#imports.get(key) ?? viaPackage({ specifier, name, local, typeOnly: false });
-    this.#imports.set(key, imported);
-    return imported.local;
+    return cached(this.#imports, key, () => viaPackage({ specifier, name, local, typeOnly: false })).local;
   }
 
   print(): string {

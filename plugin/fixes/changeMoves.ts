@@ -4,6 +4,7 @@
 import { inferFootprint, usedFields } from "../analysis/footprints/inferFootprints.ts";
 import { names as quoted } from "../analysis/quote.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import { distinctBy } from "../model/lists.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedMove } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
@@ -56,13 +57,7 @@ function handlersAt(role: Role, locations: readonly Span[]): readonly Handler[] 
 }
 
 function distinct(lists: readonly (readonly string[])[]): readonly (readonly string[])[] {
-  const seen = new Set<string>();
-  return lists.filter((names) => {
-    const key = names.toSorted().join();
-    if (names.length === 0 || seen.has(key)) return false;
-    seen.add(key);
-    return true;
-  });
+  return distinctBy(lists, (names) => names.toSorted().join()).filter(({ length }) => length > 0);
 }
 
 function addMoves(context: FixContext, moves: readonly RequestedMove[], names: readonly string[]): readonly Fix[] {

@@ -4,7 +4,7 @@
  */
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
+import { type Field, type Handler, type Protocol, type Role, writesIn } from "../model/protocol.ts";
 import { contains, type Span } from "../model/span.ts";
 import { insertAt, textOf, type FixContext } from "./candidate.ts";
 import { usesOfField } from "./usesOfField.ts";
@@ -106,9 +106,8 @@ function changed(text: string, pattern: RegExp, replacement: string): string | u
 
 /** Finds the field that is incremented at `span`. */
 function fieldCounted(role: Role, span: Span): Field | undefined {
-  const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
-  const counting = effects.find((effect) => effect.kind === "write" && contains(span, effect.span));
-  return counting?.kind === "write" ? role.fields.find(({ name }) => name === counting.cell.field) : undefined;
+  const counting = role.handlers.flatMap(writesIn).find((write) => contains(span, write.span));
+  return counting && role.fields.find(({ name }) => name === counting.cell.field);
 }
 
 /** Rewrites every use of the field. Returns undefined if a use matches no pattern, or an increment has no sender. */

@@ -2,8 +2,9 @@
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Condition, Region, SendEffect } from "../model/effect.ts";
-import type { Handler } from "../model/protocol.ts";
-import { type Span, isSameSpan } from "../model/span.ts";
+import { distinctBy } from "../model/lists.ts";
+import { type Handler, sendsIn } from "../model/protocol.ts";
+import { isSameSpan, keyOf, type Span } from "../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../model/term.ts";
 import { componentsConcerned } from "../planner/legalKeys.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
@@ -18,16 +19,14 @@ interface Firing {
 export function deduplicate(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     const last = moves?.at(-1)?.span;
-    const send = role.handlers.flatMap(sendsOf).find(({ span }) => isSameSpan(span, diagnostic.span));
+    const send = role.handlers.flatMap(sendsIn).find(({ span }) => isSameSpan(span, diagnostic.span));
     if (last === undefined || send === undefined) return [];
     const firings = role.handlers.flatMap((handler) =>
-      sendsOf(handler)
+      sendsIn(handler)
         .filter(({ message, roles }) => message === send.message && roles.join() === send.roles.join())
         .flatMap((sameSend) => firingOf(handler, sameSend)),
     );
-    const distinctFirings = firings.filter(
-      (firing, i) => firings.findIndex(({ condition }) => isSameSpan(condition.span, firing.condition.span)) === i,
-    );
+    const distinctFirings = distinctBy(firings, ({ condition }) => keyOf(condition.span));
     const [first] = distinctFirings;
     const field = role.fields.find(({ name }) => name === first?.cell.field);
     const key = first?.cell.keys[0];
@@ -58,10 +57,6 @@ export function deduplicate(diagnostic: Diagnostic, context: FixContext): readon
       },
     ];
   });
-}
-
-function sendsOf({ body }: Handler): readonly SendEffect[] {
-  return (body?.effects ?? []).filter((effect): effect is SendEffect => effect.kind === "send");
 }
 
 function firingOf(handler: Handler, send: SendEffect): readonly Firing[] {
@@ -144,9 +139,5 @@ function guardAfterReturn(
 
 function endOfStatement(region: Region, file: string, start: number): number | undefined {
   if (region.span.file === file && region.span.start === start) return region.span.end;
-  for (const child of region.children) {
-    const end = endOfStatement(child, file, start);
-    if (end !== undefined) return end;
-  }
-  return undefined;
+  return region.children.map((child) => endOfStatement(child, file, start)).find((end) => end !== undefined);
 }

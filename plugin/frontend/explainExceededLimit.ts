@@ -5,6 +5,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { modulesReached } from "./project/modulesReached.ts";
 import type { OpenProject } from "./project/project.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
+import { childrenOf } from "./syntax/walk.ts";
 
 /** Code of this depth cannot exhaust the stack, so an overflow is then a fault of the compiler. */
 const HARMLESS_DEPTH = 200;
@@ -40,8 +41,7 @@ function deepNesting(open: OpenProject): Diagnostic | undefined {
         help: "divide the statement, or look the value up in a `Map`.",
       });
     }
-    const next: ts.Node[] = [];
-    for (const node of level) ts.forEachChild(node, (child) => void next.push(child));
+    const next = level.flatMap(childrenOf);
     if (next.length === 0 && depth > HARMLESS_DEPTH) {
       const span = spanOf(level[0], open.root);
       return createDiagnostic("RVN431", `cannot compile code that is nested ${String(depth)} levels deep`, span, {

@@ -13,11 +13,10 @@ import { isFifo, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 import type { OpenProject } from "./project/project.ts";
-import { declaredFields } from "./read/readFields.ts";
+import { everyFieldDeclaration } from "./read/readFields.ts";
 import { entryTypes, isolatedFields } from "./read/readIsolated.ts";
 import { resolveAlias } from "./syntax/declarationOf.ts";
 import { isNodeEmitter } from "./syntax/emitters.ts";
-import { lineageOf } from "./syntax/lineage.ts";
 import { referencedSymbol } from "./syntax/references.ts";
 import { decoratorOf } from "./syntax/riven/decoratorOf.ts";
 import { roleDeclarations, type DecoratedClass } from "./syntax/riven/roleDeclarations.ts";
@@ -114,8 +113,7 @@ function candidatesFor(open: OpenProject, { name, handlers }: Role): readonly Ca
 function candidatesIn(open: OpenProject, role: DecoratedClass): readonly Candidate[] {
   const { checker, root } = open;
   const isolated = isolatedFields(open, role);
-  return lineageOf(role.node)
-    .classes.flatMap(declaredFields)
+  return everyFieldDeclaration(role.node)
     .filter((field) => !isolated.includes(field.getName()))
     .filter((field) => !Node.isPropertyDeclaration(field) || decoratorOf(field, "Durable") === undefined)
     .flatMap((field) => {

@@ -23,9 +23,7 @@ export interface ThreadRequest {
   readonly call: readonly [method: Method, ...args: unknown[]];
 }
 
-export type ThreadResponse = { readonly id: number } & (
-  { readonly value: unknown } | { readonly error: string } | { readonly isObsolete: true }
-);
+export type ThreadResponse = { readonly id: number } & ({ readonly value: unknown } | { readonly error: string });
 
 interface Waiting {
   readonly method: Method;
@@ -87,21 +85,15 @@ export class AnalysisThread {
     method: M,
     ...args: Parameters<Assistant[M]>
   ): Promise<ReturnType<Assistant[M]> | undefined> {
-    return new Promise((resolve) => {
-      if (this.#crashes >= MAX_CRASHES) {
-        resolve(undefined);
-        return;
-      }
-      const worker = (this.#worker ??= this.#start());
-      this.#lastId += 1;
-      // The cast is safe because the thread responds with this method's return value.
-      const settle = (value: unknown): void => {
-        resolve(value as ReturnType<Assistant[M]> | undefined);
-      };
-      this.#waiting.set(this.#lastId, { method, settle });
-      if (isEdit) Atomics.add(this.#editsSent, 0, 1);
-      worker.postMessage({ id: this.#lastId, isEdit, call: [method, ...args] } satisfies ThreadRequest);
-    });
+    if (this.#crashes >= MAX_CRASHES) return Promise.resolve(undefined);
+    const { promise, resolve: settle } = Promise.withResolvers<unknown>();
+    const worker = (this.#worker ??= this.#start());
+    this.#lastId += 1;
+    this.#waiting.set(this.#lastId, { method, settle });
+    if (isEdit) Atomics.add(this.#editsSent, 0, 1);
+    worker.postMessage({ id: this.#lastId, isEdit, call: [method, ...args] } satisfies ThreadRequest);
+    // The cast is safe because the thread responds with this method's return value.
+    return promise as Promise<ReturnType<Assistant[M]> | undefined>;
   }
 
   #start(): Worker {

@@ -9,6 +9,7 @@ import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import { spanOfOffsets } from "../../frontend/syntax/source/spanOf.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileOptions } from "../../compileOptions.ts";
 import type { CompileResult } from "../../compileResult.ts";
@@ -120,19 +121,17 @@ export class Assistant {
   fixAll(file: string): readonly Edit[] {
     const result = this.#resultFor(file);
     if (result === undefined) return [];
-    const edits =
-      this.#fixAll.get(result.plans) ??
+    return cached(this.#fixAll, result.plans, () =>
       applyFixes(this.#engine.open(result.folder), this.#options()).changed.map(({ path, before, text }) => ({
         span: spanOfOffsets({ text: before }, 0, before.length, absolutePath(result.root, path)),
         newText: text,
-      }));
-    this.#fixAll.set(result.plans, edits);
-    return edits;
+      })),
+    );
   }
 
   /** Returns the hover for the role, handler or field whose name is at `offset`. */
   describe(file: string, offset: number): Hover | undefined {
-    const result = this.#preciseResultFor(file);
+    const result = this.#resultFor(file, { precise: true });
     if (result === undefined || result.isUnreadable) return undefined;
     return describeAt(result, relativeTo(result, file), offset);
   }
@@ -150,13 +149,13 @@ export class Assistant {
 
   /** Makes one trial of the search for the lenses of a file. Returns false once they are up to date. */
   searchSteps(file: string): boolean {
-    const result = this.#preciseResultFor(file);
+    const result = this.#resultFor(file, { precise: true });
     return result !== undefined && !result.isUnreadable && this.#search.advance(result, relativeTo(result, file));
   }
 
   /** Returns the edits of a lens's step, or undefined if it is not safe in the current text. */
   takeStep(file: string, { role: name, step }: NonNullable<Note["action"]>): Fix | undefined {
-    const result = this.#preciseResultFor(file);
+    const result = this.#resultFor(file, { precise: true });
     const role = result?.protocol.roles.find((candidate) => candidate.name === name);
     if (result === undefined || role === undefined) return undefined;
     const fix = proveStep(this.#engine.open(result.folder), result, role, step, this.#options());
@@ -170,7 +169,7 @@ export class Assistant {
 
   /** Returns the safe plan steps for the role, handler or field at `offset`. An edit may create the plan file. */
   stepsAt(file: string, offset: number): readonly Fix[] {
-    const result = this.#preciseResultFor(file);
+    const result = this.#resultFor(file, { precise: true });
     if (result === undefined) return [];
     const steps = planSteps(
       this.#engine.open(result.folder),
@@ -216,15 +215,10 @@ export class Assistant {
     });
   }
 
-  #resultFor(file: string): CompileResult | undefined {
+  /** @param precise A summary proves the present plan, but supports fewer further steps. */
+  #resultFor(file: string, { precise = false } = {}): CompileResult | undefined {
     const folder = this.#engine.protocolOf(file);
-    return folder === undefined ? undefined : this.#engine.analyse(folder, this.#options());
-  }
-
-  /** A summary proves the present plan, but supports fewer further steps. */
-  #preciseResultFor(file: string): CompileResult | undefined {
-    const folder = this.#engine.protocolOf(file);
-    return folder === undefined ? undefined : this.#engine.analyse(folder, { ...this.#options(), precise: true });
+    return folder === undefined ? undefined : this.#engine.analyse(folder, { ...this.#options(), precise });
   }
 
   #options(): CompileOptions {

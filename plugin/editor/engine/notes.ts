@@ -2,6 +2,7 @@
 import { absolutePath, typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { type BlockedSteps, readPrediction } from "../../describe/prediction.ts";
 import type { Component } from "../../model/component.ts";
+import { distinctBy } from "../../model/lists.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../compileResult.ts";
@@ -25,13 +26,11 @@ export function lensesOf(result: CompileResult, role: Role, steps: readonly Lega
   if (refusalsOfPlan(result, role).length > 0) return [];
   const placeOf = (step: Step): string =>
     "moves" in step ? `${step.subject} ${String(step.moves.some((move) => move.includes("->")))}` : step.component;
-  return steps
-    .filter((offer) => offer === steps.find(({ step }) => placeOf(step) === placeOf(offer.step)))
-    .flatMap(({ step, rules }) => {
-      const span = subjectOf(role, step)?.nameSpan;
-      const text = `${describeStep(role, step)}: ${rules.join(", ")}`;
-      return span === undefined ? [] : [{ span, text, detail: "", action: { role: role.name, step } }];
-    });
+  return distinctBy(steps, ({ step }) => placeOf(step)).flatMap(({ step, rules }) => {
+    const span = subjectOf(role, step)?.nameSpan;
+    const text = `${describeStep(role, step)}: ${rules.join(", ")}`;
+    return span === undefined ? [] : [{ span, text, detail: "", action: { role: role.name, step } }];
+  });
 }
 
 /** Returns lenses for the bottleneck and the next change that `riven plan` found, while the protocol is unchanged. */

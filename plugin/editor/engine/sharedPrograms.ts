@@ -41,9 +41,8 @@ export class SharedPrograms {
     const located = this.#located.get(folder) ?? locateProtocol(folder);
     if ("diagnostics" in located) return located;
     this.#located.set(folder, located);
-    const { root, configFile = root, options } = located;
-    const workspace = this.#workspaces.get(configFile) ?? new Workspace(withTypesOfRiven(options, root), this.#unsaved);
-    this.#workspaces.set(configFile, workspace);
+    const { root, configFile = root } = located;
+    const workspace = this.#workspaceFor(configFile, located);
     const onlyOpen = [...this.#unsaved.keys()].filter(
       (file) => isProtocolFile(relativePath(folder, file)) && findProtocol(file, this.#unsaved) === folder,
     );
@@ -51,8 +50,7 @@ export class SharedPrograms {
     const plan =
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(typeScriptPath(path)) || existsSync(path)) ??
       join(folder, PLAN_FILE);
-    const cache = this.#readings.get(folder) ?? new CachedReadings();
-    this.#readings.set(folder, cache);
+    const cache = cached(this.#readings, folder, () => new CachedReadings());
     const opened = workspace.open({ root, folder, files, plan }, located.ambient);
     return refuseWithoutRole({ ...opened, cache, unsaved: this.#unsaved }, folder);
   }
@@ -65,9 +63,13 @@ export class SharedPrograms {
     if (modules.length === 0) return { diagnostics: [] };
     const located = locateApplication(modules);
     if ("diagnostics" in located) return located;
-    const create = (): Workspace => new Workspace(withTypesOfRiven(located.options, located.root), this.#unsaved);
+
     // The protocols of the same configuration should not pay for all of its files.
-    return { project: openApplication(located, cached(this.#workspaces, `${configuration} as a whole`, create)) };
+    return { project: openApplication(located, this.#workspaceFor(`${configuration} as a whole`, located)) };
+  }
+
+  #workspaceFor(key: string, { options, root }: Pick<LocatedProtocol, "options" | "root">): Workspace {
+    return cached(this.#workspaces, key, () => new Workspace(withTypesOfRiven(options, root), this.#unsaved));
   }
 
   /** Returns the text that the programs have for a file. It may be older than the text on disk. */

@@ -2,6 +2,7 @@
  * Searches for the next steps of each role's plan, one trial per call. A search takes seconds on a large protocol, so
  * lenses show the result of the last complete one, and a step is proven again when the user takes it.
  */
+import { cached } from "../../model/lookUp.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { CompileResult } from "../../compileResult.ts";
 import { isOpen, type Step } from "../../planner/steps.ts";
@@ -20,13 +21,10 @@ export class StepSearch {
   /** Makes one trial for the roles of a file. Returns false if none was left. */
   advance(result: CompileResult, file: string): boolean {
     // Every analysis reads the plans anew, so they identify it.
-    const running = this.#running.get(result.plans) ?? new Map<Role, Iterator<unknown>>();
-    this.#running.set(result.plans, running);
-    return rolesIn(result, file).some((role) => {
-      const search = running.get(role) ?? this.#search(result, role);
-      running.set(role, search);
-      return search.next().done !== true;
-    });
+    const running = cached(this.#running, result.plans, () => new Map<Role, Iterator<unknown>>());
+    return rolesIn(result, file).some(
+      (role) => cached(running, role, () => this.#search(result, role)).next().done !== true,
+    );
   }
 
   /** Returns the steps that the plan does not contain yet, or undefined before the role's first search has ended. */

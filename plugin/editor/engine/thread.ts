@@ -22,7 +22,7 @@ function answer({ id, call }: ThreadRequest): ThreadResponse {
   try {
     return { id, value: perform(call) };
   } catch (error) {
-    if (error instanceof Obsolete) return { id, isObsolete: true };
+    if (error instanceof Obsolete) return { id, value: undefined };
     assistant.reset();
     return { id, error: error instanceof Error ? (error.stack ?? error.message) : String(error) };
   }

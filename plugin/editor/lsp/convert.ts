@@ -57,19 +57,16 @@ export interface EditTarget {
 }
 
 export function workspaceEditOf(edits: readonly Edit[], target: EditTarget): WorkspaceEdit {
-  const files = [...new Set(edits.map(({ span }) => span.file))];
-  const changesOf = (file: string): { range: Range; newText: string }[] => {
+  const files = [...Map.groupBy(edits, ({ span }) => span.file)].map(([file, own]) => {
     const document = target.documentOf(file);
-    const own = edits.filter(({ span }) => span.file === file);
-    return own.map(({ span, newText }) => ({ range: rangeOf(span, document), newText }));
-  };
-  if (!target.takesDocumentChanges) {
-    return { changes: Object.fromEntries(files.map((file) => [target.documentOf(file).uri, changesOf(file)])) };
-  }
+    const changes = own.map(({ span, newText }) => ({ range: rangeOf(span, document), newText }));
+    return { file, uri: document.uri, changes };
+  });
+  if (!target.takesDocumentChanges)
+    return { changes: Object.fromEntries(files.map(({ uri, changes }) => [uri, changes])) };
   return {
-    documentChanges: files.flatMap((file) => {
-      const { uri } = target.documentOf(file);
-      const change = TextDocumentEdit.create({ uri, version: target.versionOf(uri) }, changesOf(file));
+    documentChanges: files.flatMap(({ file, uri, changes }) => {
+      const change = TextDocumentEdit.create({ uri, version: target.versionOf(uri) }, changes);
       return target.exists(file) ? [change] : [{ kind: "create" as const, uri }, change];
     }),
   };

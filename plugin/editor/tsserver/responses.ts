@@ -124,11 +124,9 @@ function reportFailure(reason: string, file: ts.SourceFile | undefined): ts.Diag
 }
 
 function changesOf(edits: readonly Edit[], program: ts.Program): ts.FileTextChanges[] {
-  const files = [...new Set(edits.map(({ span }) => span.file))];
-  return files.map((file) => ({
+  return [...Map.groupBy(edits, ({ span }) => span.file)].map(([file, own]) => ({
     fileName: serverName(file, program),
-    textChanges: edits
-      .filter(({ span }) => span.file === file)
+    textChanges: own
       .toSorted((a, b) => a.span.start - b.span.start)
       .map(({ span, newText }) => ({ span: spanOf(span), newText })),
   }));

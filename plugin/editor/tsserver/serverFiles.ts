@@ -4,6 +4,7 @@
 import type { ts } from "ts-morph";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { type DiskChange, changesBetween } from "../../frontend/project/diskChanges.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { ToProcess } from "./messages.ts";
 
 type Texts = ReadonlyMap<string, string>;
@@ -65,7 +66,7 @@ export class ServerFiles {
       this.#watchers.delete(file);
     }
     const { host } = this.#server;
-    for (const file of [...wanted].filter((path) => !this.#watchers.has(path))) {
+    for (const file of wanted.difference(this.#watchers)) {
       const report = (): void => {
         this.#onWritten({ file, kind: host.fileExists(file) ? "written" : "deleted" });
       };
@@ -88,8 +89,6 @@ export class ServerFiles {
 
   #textIn(info: ts.server.ScriptInfo): string {
     const snapshot = info.getSnapshot();
-    const text = this.#texts.get(snapshot) ?? snapshot.getText(0, snapshot.getLength());
-    this.#texts.set(snapshot, text);
-    return text;
+    return cached(this.#texts, snapshot, () => snapshot.getText(0, snapshot.getLength()));
   }
 }

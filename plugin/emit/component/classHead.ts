@@ -35,7 +35,7 @@ export function editHead(
 ): ClassHead {
   const isRole = node === selected.classes.at(-1);
   const range = { ...rangeOf(node), end: node.members.pos };
-  const keyword = node.getChildren().find(({ kind }) => kind === ts.SyntaxKind.ClassKeyword) ?? node;
+  const keyword = keywordOf(node);
   const modifiers = ts.getModifiers(node) ?? [];
   const has = (wanted: ts.SyntaxKind): readonly ts.Node[] => modifiers.filter(({ kind }) => kind === wanted);
   const exported = has(ts.SyntaxKind.ExportKeyword);
@@ -63,6 +63,10 @@ export function editHead(
     ...(node.typeParameters ?? []).filter(isUnused).map(({ name }) => insertAt(range, name.getStart(), "_")),
   ];
   return { node, edits, remaining, nameAt: keyword.end, base, merged };
+}
+
+export function keywordOf(node: ts.ClassLikeDeclaration): ts.Node {
+  return node.getChildren().find(({ kind }) => kind === ts.SyntaxKind.ClassKeyword) ?? node;
 }
 
 /** Lists the interfaces that merge with a class. */

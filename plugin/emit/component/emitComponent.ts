@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { membersOf } from "../../frontend/types/typeKinds.ts";
 import { indentationAt, withLineFeeds } from "../../loader/lines.ts";
 import { freshName } from "../../analysis/slicing/freshNames.ts";
 import type { Component } from "../../model/component.ts";
@@ -250,8 +251,7 @@ function escapingSelves(
     const expected = checker.getContextualType(self);
     if (expected === undefined || (expected.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) !== 0) return [];
     // The type `this` denotes the component's own class.
-    const parts = expected.isUnion() ? expected.types : [expected];
-    if (parts.some((part) => part.isTypeParameter() && part.getSymbol() === symbol)) return [];
+    if (membersOf(expected).some((part) => part.isTypeParameter() && part.getSymbol() === symbol)) return [];
     if (ts.isCallExpression(self.parent) && sources.libraryName(self.parent.expression) !== undefined) return [];
     return [cast];
   });

@@ -6,6 +6,7 @@ import { ts } from "ts-morph";
 import { workOf } from "../../analysis/slicing/work.ts";
 import { nearestConfig } from "../../frontend/config/nearestConfig.ts";
 import { hasStandardFields } from "../../frontend/desugar/classes.ts";
+import { baseOf } from "../../frontend/desugar/nodes.ts";
 import { compilerOptionsIn } from "../../frontend/project/openProject.ts";
 import type { RewrittenRole } from "../../model/component.ts";
 import { callOf, unwrapped } from "../../frontend/syntax/references.ts";
@@ -19,8 +20,8 @@ import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
  * The copied classes are found by their types, so each `extends` clause must provably evaluate to the class before it.
  */
 export function assertKnownBases({ role, selected: { classes }, sources }: MemberContext): void {
-  for (const [i, { heritageClauses }] of classes.entries()) {
-    const base = heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]?.expression;
+  for (const [i, owner] of classes.entries()) {
+    const base = baseOf(owner);
     if (base === undefined || (i > 0 && declarationOf(base, sources) === classes[i - 1])) continue;
     throw new EmissionError(`cannot copy the base class of \`${role.name}\``, sources.spanOf(base), {
       label: "the type of this expression does not determine its class",

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import { typeQueries } from "../../frontend/regions/types.ts";
 import type { Component, RewrittenRole } from "../../model/component.ts";
+import { distinctBy } from "../../model/lists.ts";
 import type { Role } from "../../model/protocol.ts";
 import { printForwardProperties, shapesOf, type ForwardShape } from "../forwardShape.ts";
 import type { ProgramSources } from "../source/sources.ts";
@@ -42,9 +43,7 @@ export function findSlices(
 }
 
 function distinct(slices: readonly MovedText[]): readonly MovedText[] {
-  return slices.filter(
-    (slice) => slice === slices.find(({ shape }) => shape.forward.name === slice.shape.forward.name),
-  );
+  return distinctBy(slices, ({ shape }) => shape.forward.name);
 }
 
 function locate(shape: ForwardShape, target: string, sources: ProgramSources): MovedText {

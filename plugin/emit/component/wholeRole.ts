@@ -3,8 +3,8 @@
  * role.
  */
 import { ts } from "ts-morph";
+import { isNonPublic } from "../../frontend/desugar/nodes.ts";
 import { callOf } from "../../frontend/syntax/references.ts";
-import { isNonPublic } from "../source/exposure.ts";
 import type { SelectedCode } from "./selectCode.ts";
 
 /**

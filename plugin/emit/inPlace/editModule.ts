@@ -10,7 +10,7 @@ import MagicString from "magic-string";
 import { ts } from "ts-morph";
 import { isCallee, nameOf, type CallGraph } from "../../frontend/ahead/callGraph.ts";
 import { isOfStandardLibrary } from "../../frontend/syntax/isOfStandardLibrary.ts";
-import { hasModifier, isUnused } from "../../frontend/desugar/nodes.ts";
+import { hasModifier, isPath, isUnused } from "../../frontend/desugar/nodes.ts";
 import { contains } from "../../frontend/syntax/contains.ts";
 import { returnsPromise } from "../../frontend/inPlace/checkOperands.ts";
 import type { CheckedService } from "../../frontend/inPlace/checkServices.ts";
@@ -138,11 +138,6 @@ function narrows(checker: ts.TypeChecker, call: ts.CallExpression): boolean {
     checker.getTypePredicateOfSignature(signature) !== undefined ||
     (signature.getReturnType().flags & ts.TypeFlags.Never) !== 0
   );
-}
-
-function isPath(node: ts.Node): boolean {
-  if (ts.isPropertyAccessExpression(node)) return isPath(node.expression);
-  return ts.isIdentifier(node) || node.kind === ts.SyntaxKind.ThisKeyword;
 }
 
 /** Prints a path on one line. */

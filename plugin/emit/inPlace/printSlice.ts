@@ -3,7 +3,7 @@ import MagicString from "magic-string";
 import { ts } from "ts-morph";
 import { hasLineBreak } from "../../loader/lines.ts";
 import { isCallee, nameOf } from "../../frontend/ahead/callGraph.ts";
-import { hasModifier, isErased, isStatic } from "../../frontend/desugar/nodes.ts";
+import { hasModifier, isDynamicImport, isErased, isStatic } from "../../frontend/desugar/nodes.ts";
 import { ownModuleOf, specifierAround } from "../../frontend/inPlace/foreignNames.ts";
 import { membersOf, ownerIn, type OwnedMember, type PureSlice } from "../../frontend/inPlace/slice.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
@@ -63,10 +63,7 @@ function editPart(slice: PureSlice, part: ts.Node, code: MagicString): void {
 }
 
 function isSpecifier({ parent }: ts.Node): boolean {
-  return (
-    ts.isExternalModuleReference(parent) ||
-    (ts.isCallExpression(parent) && parent.expression.kind === ts.SyntaxKind.ImportKeyword)
-  );
+  return ts.isExternalModuleReference(parent) || isDynamicImport(parent);
 }
 
 /** The member still exists, so that no test for it gives another answer. */

@@ -106,7 +106,6 @@ function printRole(
   return [
     `    ${printTableKey(role.name)}: {`,
     ...printProperty(
-      "      ",
       "components",
       all.flatMap((component) =>
         component.ahead !== undefined
@@ -118,12 +117,10 @@ function printRole(
       ),
     ),
     ...printProperty(
-      "      ",
       "handlers",
       components.flatMap((component) => printHandlers(role, component, names)),
     ),
     ...printProperty(
-      "      ",
       "timers",
       components.flatMap((component) => printTimers(role, component, names)),
     ),
@@ -136,11 +133,12 @@ function printKeyCode({ ofState, ofMessages, constants }: ReturnType<KeyCode>): 
   return [
     ...(ofState === undefined ? [] : [`keyCode: "${ofState}"`]),
     ...(entries.length === 0 ? [] : [`messageKeyCode: ${printObject(entries)}`]),
-    ...(constants.length === 0 ? [] : [`keyConstants: [${constants.map((name) => JSON.stringify(name)).join(", ")}]`]),
+    ...(constants.length === 0 ? [] : [`keyConstants: ${printStrings(constants)}`]),
   ];
 }
 
-function printProperty(indent: string, name: string, lines: readonly string[]): readonly string[] {
+function printProperty(name: string, lines: readonly string[]): readonly string[] {
+  const indent = "      ";
   return lines.length === 0
     ? [`${indent}${name}: {},`]
     : [`${indent}${name}: {`, ...lines.map((line) => `${indent}  ${line}`), `${indent}},`];

@@ -7,9 +7,10 @@ import {
   findHandler,
   findStateField,
   findTimer,
-  memberOfField,
   type Handler,
+  memberOfField,
   type Role,
+  writesTo,
 } from "../../model/protocol.ts";
 import { printTableKey } from "../text/names.ts";
 import { printObject, printStrings } from "../text/objects.ts";
@@ -72,8 +73,7 @@ export function printSinks(role: Role, component: Component, components: readonl
   if (components.length === 1 && component.partitioning === undefined) return [];
   const work = workOf(role, { role: role.name, components }, component);
   const listed = (isUsed: boolean): Exceptions =>
-    [...new Set(work.map(({ handler }) => handler))].map((name) => {
-      const own = work.filter(({ handler }) => handler === name);
+    [...Map.groupBy(work, ({ handler }) => handler)].map(([name, own]) => {
       const fields = own[0]?.sinks ?? [];
       return [name, fields.filter((field) => own.some((share) => share.fields.has(field)) === isUsed)];
     });
@@ -98,9 +98,7 @@ function printShare(role: Role, partitioning: Partitioning | undefined, name: st
 /** Finds the component that writes a field. Only a forced rewrite has several, of which the first counts. */
 function findOwner(role: Role, field: string, components: readonly Component[]): Component | undefined {
   const writers = role.handlers.flatMap((handler) =>
-    (handler.body?.effects ?? [])
-      .filter((effect) => effect.kind === "write" && effect.cell.field === field)
-      .map(({ id }) => findPerformer(handler, id, components)),
+    writesTo(handler, field).map(({ id }) => findPerformer(handler, id, components)),
   );
   return (
     components.find((component) => writers.includes(component)) ??
@@ -166,8 +164,7 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
         ],
       ] as const;
     }),
-    ...[...new Set(component.forwards.map(({ name }) => name))].map((name) => {
-      const callers = component.forwards.filter((forward) => forward.name === name);
+    ...[...Map.groupBy(component.forwards, ({ name }) => name)].map(([name, callers]) => {
       // The runtime drops the entries of other partitions from a field that a broadcast has refilled.
       const { replaces = [] } = lookUp(component.partitioning?.broadcasts, name) ?? {};
       return [name, [...callers.flatMap(({ handler }) => sinksOf(findHandler(role, handler))), ...replaces]] as const;

@@ -1,5 +1,6 @@
 /** Conservative tests of what evaluating a piece of code can do to the objects that it names. */
 import { ts } from "ts-morph";
+import { isAccess } from "../../frontend/desugar/nodes.ts";
 import { isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { isScalar } from "../../frontend/types/typeKinds.ts";
 import type { ProgramSources } from "./sources.ts";
@@ -53,12 +54,6 @@ export function isStatic(member: ts.Declaration): boolean {
   return (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
 }
 
-/** Tests for a private or protected member. */
-export function isNonPublic(member: ts.Declaration | undefined): boolean {
-  const flags = member === undefined ? 0 : ts.getCombinedModifierFlags(member);
-  return (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
-}
-
 function isAccessor(node: ts.Node, { checker }: ProgramSources): boolean {
   const symbol = ts.isPropertyAccessExpression(node) ? checker.getSymbolAtLocation(node) : undefined;
   return ((symbol?.flags ?? 0) & ts.SymbolFlags.Accessor) !== 0;
@@ -85,7 +80,6 @@ export function exposes(node: ts.Node, sources: ProgramSources): boolean {
   if (isAssigned(node) || ts.isDeleteExpression(parent) || isAccessor(node, sources)) return true;
   if (isWrapper(parent)) return exposes(parent, sources);
   if (isScalar(sources.checker.getTypeAtLocation(node))) return false;
-  const isPath =
-    (ts.isPropertyAccessExpression(parent) || ts.isElementAccessExpression(parent)) && parent.expression === node;
+  const isPath = isAccess(parent) && parent.expression === node;
   return !isPath || exposes(parent, sources);
 }

@@ -1,7 +1,9 @@
 /** The top level of a component's file: its imports, its copied declarations, and the names of both. */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { hasModifier, isNonPublic } from "../../frontend/desugar/nodes.ts";
 import { isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
+import { cached } from "../../model/lookUp.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { OutputContext } from "../outputClasses.ts";
 import type { ImportedName } from "../text/imports.ts";
@@ -10,7 +12,7 @@ import { insertAt, removeFromList, type Replacement } from "../text/pieceWriter.
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "../text/specifiers.ts";
 import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
-import { isNonPublic, isStatic } from "./exposure.ts";
+import { isStatic } from "./exposure.ts";
 import { expandLocalValues, isLocalType, typesOfOuterValues } from "./localValues.ts";
 import type { ModuleItem } from "./moduleGraph.ts";
 import { isImport, sliceModule, usesIn, type ModuleSlice, type SliceScope, type UsedName } from "./moduleSlice.ts";
@@ -87,8 +89,7 @@ export class FileScope {
     if (declaration === undefined || this.isGlobal(symbol)) return;
     const isCopied = this.isCopied(symbol);
     if (!isCopied && !isImport(symbol) && graph.itemsOf(symbol).length === 0) return; // a local name
-    const local = this.names.get(first) ?? this.claim(symbol, declaration, isCopied);
-    this.names.set(first, local);
+    const local = cached(this.names, first, () => this.claim(symbol, declaration, isCopied));
     if (isCopied) return;
     const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
     const name = statement
@@ -188,7 +189,7 @@ export class FileScope {
 
   /** Tests for a declaration that is copied only for its effects. Exporting it satisfies `noUnusedLocals`. */
   private isUnused(statement: ts.Node): boolean {
-    const isExported = ts.canHaveModifiers(statement) && ts.getModifiers(statement)?.some(isExportKeyword) === true;
+    const isExported = hasModifier(statement, ts.SyntaxKind.ExportKeyword);
     if (isExported || !(ts.isVariableStatement(statement) || ts.isClassDeclaration(statement))) return false;
     const { uses } = this.slice;
     return uses.some(({ symbol, identifier }) => {
@@ -319,10 +320,6 @@ function stem(path: string): string {
 
 function isCallable(node: ts.Node): node is ts.Node {
   return ts.isClassLike(node) || (ts.isFunctionLike(node) && "body" in node);
-}
-
-function isExportKeyword({ kind }: ts.Node): boolean {
-  return kind === ts.SyntaxKind.ExportKeyword;
 }
 
 function isShorthand(identifier: ts.Identifier): boolean {

@@ -4,9 +4,11 @@
  */
 import { ts } from "ts-morph";
 import type { Loading } from "../../core/declarations.ts";
+import { isThisOrSuper } from "../../frontend/desugar/nodes.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
 import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
 import { isScalar } from "../../frontend/types/typeKinds.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
@@ -82,13 +84,14 @@ export class ModuleGraph {
       if (changed === undefined && owner !== undefined) this.patches.set(owner, changer);
       if (changed === undefined && (of && classAt(of)) === undefined) this.unanalysed.add(changer);
       const statics = of === undefined || ts.isPropertyDeclaration(changer) ? [] : staticsAt(of);
-      for (const target of changed === undefined ? statics : [changed]) relate(this.changers, target, changer);
+      for (const target of changed === undefined ? statics : [changed])
+        cached(this.changers, target, () => new Set()).add(changer);
     }
     for (const [by, creators] of uses) {
       const user = itemAt(by);
       if (user === undefined) continue;
       for (const creator of [...creators].flatMap((of) => itemAt(of) ?? [classAt(of) ?? user, ...staticsAt(of)]))
-        relate(this.used, user, creator);
+        cached(this.used, user, () => new Set()).add(creator);
     }
   }
 
@@ -186,7 +189,7 @@ export class ModuleGraph {
       const call = ts.isArrowFunction(parent) && ts.isCallExpression(parent.parent) ? parent.parent : undefined;
       if (call !== undefined && ["peer", "peers"].includes(this.sources.libraryName(call.expression) ?? "")) return [];
       const named = member?.declarations?.filter(isStatic) ?? [];
-      const usesThis = findNodes(named.map(rangeOf), isThis).length > 0;
+      const usesThis = findNodes(named.map(rangeOf), isThisOrSuper).length > 0;
       const classes: readonly ts.Node[] = ts.isClassLike(declaration) ? lineage(declaration, checker) : [];
       return member === undefined || usesThis
         ? this.items.filter((item) => classes.includes(item.parent)).map((target) => ({ target, exposes: true }))
@@ -198,14 +201,6 @@ export class ModuleGraph {
       exposes: !(isCalled && isFunctionLiteral(target, this.sources)) && exposes(use, this.sources),
     }));
   }
-}
-
-function isThis(node: ts.Node): node is ts.Node {
-  return node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword;
-}
-
-function relate(relation: Map<ModuleItem, Set<ModuleItem>>, from: ModuleItem, to: ModuleItem): void {
-  relation.set(from, (relation.get(from) ?? new Set<ModuleItem>()).add(to));
 }
 
 function encloses({ file, start, end }: Range): (node: ts.Node) => boolean {

@@ -7,7 +7,7 @@ import { ts } from "ts-morph";
 import type { Identities } from "../../core/declarations.ts";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import type { Span } from "../../model/span.ts";
-import { EmissionError } from "../emissionError.ts";
+import { EmissionError, roleNotExported } from "../emissionError.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";
 import { isConstant, isInert } from "./exposure.ts";
 import { declaresHoisted, isInType, type ItemReference, type ModuleItem, type ModuleGraph } from "./moduleGraph.ts";
@@ -71,7 +71,10 @@ export function sliceModule(
         first !== undefined &&
         (items.some((item) => copied.has(item)) ||
           sources.exportName(symbol, first.getSourceFile(), asValue) === undefined);
-      if (isCopied && graph.roleClasses.has(first)) throw notExported(first, sources);
+      if (isCopied && graph.roleClasses.has(first)) {
+        const name = (ts.isClassDeclaration(first) ? first.name : undefined) ?? first;
+        throw roleNotExported(name.getText(), sources.spanOf(name));
+      }
       if (isCopied) for (const item of items) copied.add(item);
       else if (identifier !== undefined) imported.push(...graph.edgesAt(identifier));
     }
@@ -148,14 +151,6 @@ function missingItems(
         need(involved, item);
   }
   return missing;
-}
-
-function notExported(node: ModuleItem, sources: ProgramSources): EmissionError {
-  const name = (ts.isClassDeclaration(node) ? node.name : undefined) ?? node;
-  return new EmissionError(`role \`${name.getText()}\` is not exported`, sources.spanOf(name), {
-    label: "generated code must import this class",
-    help: `export \`${name.getText()}\`.`,
-  });
 }
 
 function cannotCopy(item: ModuleItem, sources: ProgramSources): EmissionError {

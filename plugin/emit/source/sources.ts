@@ -5,7 +5,7 @@ import { modulesReached } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { isProjectImport } from "../../frontend/syntax/source/isProjectImport.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
-import { spanOfOffsets } from "../../frontend/syntax/source/spanOf.ts";
+import { spanOf } from "../../frontend/syntax/source/spanOf.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { largestNodes, type Range } from "../text/ranges.ts";
@@ -38,8 +38,7 @@ export class ProgramSources {
   }
 
   spanOf(node: ts.Node): Span {
-    const file = node.getSourceFile();
-    return spanOfOffsets(file, node.getStart(), node.end, this.pathOf(file));
+    return spanOf(node, this.root);
   }
 
   classOf(role: Role): ts.ClassDeclaration {

@@ -1,6 +1,7 @@
 /** Assembles a file and its source map from generated text and ranges of the author's source. */
 import MagicString, { Bundle } from "magic-string";
 import type { ts } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
 import type { Range } from "./ranges.ts";
 
 /** Replaces a range of the source with `text`. */
@@ -26,8 +27,7 @@ export class PieceWriter {
    */
   original({ file, start, end }: Range, edits: readonly Replacement[] = []): void {
     if (start === end) return;
-    const source = this.sources.get(file) ?? new MagicString(file.text, { filename: this.pathOf(file) });
-    this.sources.set(file, source);
+    const source = cached(this.sources, file, () => new MagicString(file.text, { filename: this.pathOf(file) }));
     const piece = source.snip(start, end);
     const isInsertion = (edit: Replacement): number => Number(edit.start === edit.end);
     let done = start;

@@ -10,7 +10,7 @@
  */
 import { ts } from "ts-morph";
 import type { Text, TopLevelName } from "../../model/predictor.ts";
-import { isAccess } from "../desugar/nodes.ts";
+import { isAccess, isThisOrSuper } from "../desugar/nodes.ts";
 import { callOf, isAssigned, isReference, isWrapper, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { functionOf, isTopLevel, nameOf, type FunctionWithBody, type CallGraph } from "./callGraph.ts";
@@ -97,7 +97,7 @@ function findBlocker(
 ): CopyBlocker | undefined {
   const { graph } = scope;
   for (const node of nodesIn(code)) {
-    if (node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword) return { node, kind: "state" };
+    if (isThisOrSuper(node)) return { node, kind: "state" };
     if (UNSUPPORTED.has(node.kind)) return { node, kind: "syntax" };
     if (isDraw(graph, node) || isUnknownMethod(graph, node, code)) return { node, kind: "call" };
   }

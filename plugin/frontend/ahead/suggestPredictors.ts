@@ -12,6 +12,7 @@ import { ts } from "ts-morph";
 import { wordsIn, type Predictor, type Text } from "../../model/predictor.ts";
 import { boundNames } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { childrenOf } from "../syntax/walk.ts";
 import { isCallee, nameOf, type FunctionWithBody, type CallGraph } from "./callGraph.ts";
 import { describePure } from "./capturedValues.ts";
 import { copyCode, copyParameters, type CopiedCode, type CopyScope } from "./copyCode.ts";
@@ -95,9 +96,7 @@ class Slicer {
   }
 
   #inChildren(node: ts.Node): Text {
-    const children: ts.Node[] = [];
-    node.forEachChild((child) => void children.push(child));
-    return children.flatMap((child) => scoped(this.callsIn(child)));
+    return childrenOf(node).flatMap((child) => scoped(this.callsIn(child)));
   }
 
   #statements([first, ...rest]: readonly ts.Statement[]): Text {

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import { isReference } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { isCallableType, valueTypesOf } from "../types/typeKinds.ts";
 import { isTopLevel, type CallGraph } from "./callGraph.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 
@@ -81,12 +82,9 @@ export function isPlainData(checker: ts.TypeChecker, type: ts.Type, seen: Set<ts
   if (COLLECTIONS.test(libraryName) || checker.isTupleType(type))
     return arePlain(checker.getTypeArguments(type as ts.TypeReference));
   const isInstance = ((symbol?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-  const isCode = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
-  const properties = type.getProperties();
-  const hasAccessor = properties.some(({ flags }) => (flags & ts.SymbolFlags.Accessor) !== 0);
-  if (isInstance || isCode || hasAccessor) return false;
-  const indexed = checker.getIndexInfosOfType(type).map((index) => index.type);
-  return arePlain([...properties.map((property) => checker.getTypeOfSymbol(property)), ...indexed]);
+  const hasAccessor = type.getProperties().some(({ flags }) => (flags & ts.SymbolFlags.Accessor) !== 0);
+  if (isInstance || isCallableType(type) || hasAccessor) return false;
+  return arePlain(valueTypesOf(type, checker));
 }
 
 /** Finds a change to a table by other code than a pure function, such as a handler that admits a key. */

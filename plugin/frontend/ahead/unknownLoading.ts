@@ -9,6 +9,7 @@ import { ts } from "ts-morph";
 import { hasModifier } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
 import { isAssigned, isReference, unwrapped } from "../syntax/references.ts";
+import { membersOf } from "../types/typeKinds.ts";
 import { functionOf, isCallee, type CallGraph, type Invocation } from "./callGraph.ts";
 import { isCallable, isHarmlessLibrary } from "./harmless.ts";
 import { isFixedDate, isProcess } from "./knownInputs.ts";
@@ -143,7 +144,6 @@ class LoadingSearch {
     const result = (checker.getAwaitedType(type) ?? type).getNonNullableType();
     if ((result.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) !== 0) return true;
     if ((result.flags & (ts.TypeFlags.Void | ts.TypeFlags.Never)) !== 0) return false;
-    const variants = result.isUnion() ? result.types : [result];
-    return variants.some((variant) => isPlainData(checker, variant, new Set()));
+    return membersOf(result).some((variant) => isPlainData(checker, variant, new Set()));
   }
 }

@@ -11,6 +11,15 @@ export function isAccess(node: ts.Node): node is MemberAccess {
   return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);
 }
 
+export function isThisOrSuper(node: ts.Node): node is ts.ThisExpression | ts.SuperExpression {
+  return node.kind === Kind.ThisKeyword || node.kind === Kind.SuperKeyword;
+}
+
+export function isPath(node: ts.Node): boolean {
+  if (ts.isPropertyAccessExpression(node)) return isPath(node.expression);
+  return ts.isIdentifier(node) || node.kind === Kind.ThisKeyword;
+}
+
 export function isDynamicImport(node: ts.Node): node is ts.CallExpression {
   return ts.isCallExpression(node) && node.expression.kind === Kind.ImportKeyword;
 }
@@ -34,12 +43,23 @@ export function isUnused(node: ts.Node): boolean {
   return ts.isExpressionStatement(parent) || ts.isVoidExpression(parent);
 }
 
+/** Returns the outermost expression that only wraps or awaits a node. Its parent uses the value. */
+export function userOf(node: ts.Node): ts.Node {
+  return isWrapper(node.parent) || ts.isAwaitExpression(node.parent) ? userOf(node.parent) : node;
+}
+
 export function hasModifier(node: ts.Node, kind: ts.SyntaxKind): boolean {
   return ts.canHaveModifiers(node) && node.modifiers?.some((modifier) => modifier.kind === kind) === true;
 }
 
 export function isStatic(member: ts.Node): boolean {
   return ts.isClassStaticBlockDeclaration(member) || hasModifier(member, Kind.StaticKeyword);
+}
+
+/** Tests for a private or protected member. */
+export function isNonPublic(member: ts.Declaration | undefined): boolean {
+  const flags = member === undefined ? 0 : ts.getCombinedModifierFlags(member);
+  return (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
 }
 
 /** Tests whether a node, with everything in it, is absent from the compiled JavaScript. */

@@ -12,11 +12,11 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCallee, type CallGraph } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
 import { isPrimitive } from "../ahead/topLevelValues.ts";
-import { hasModifier, isAccess } from "../desugar/nodes.ts";
+import { hasModifier, isAccess, isNonPublic, isThisOrSuper } from "../desugar/nodes.ts";
 import { callOf, isAssigned, isWrapper, unwrapped } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { childrenOf, nodesIn } from "../syntax/walk.ts";
 import type { AheadProject } from "./application.ts";
 import { callsOf, evaluatedBy, pathFromHandler, runsInHandler } from "./callSites.ts";
 import { FRESH, holdsWatched } from "./freshness.ts";
@@ -91,14 +91,9 @@ function refuseOvertaking(
   ];
 }
 
-function isThis({ kind }: ts.Node): boolean {
-  return kind === ts.SyntaxKind.ThisKeyword || kind === ts.SyntaxKind.SuperKeyword;
-}
-
 /** Code outside the project may call a public method. */
 function warnOfIdlePredictor({ name, predictor, declaration }: AheadHandler, root: string): readonly Diagnostic[] {
-  const flags = declaration === undefined ? 0 : ts.getCombinedModifierFlags(declaration as ts.Declaration);
-  if (predictor === undefined || (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) === 0) return [];
+  if (predictor === undefined || !isNonPublic(declaration as ts.Declaration | undefined)) return [];
   const span = spanOf(predictor.getFirstToken() ?? predictor, root);
   const label = "only other handlers call it, and such a call runs at once";
   const help = "give the outer handler the predictor.";
@@ -118,12 +113,12 @@ function findReliance(
     if (instance === undefined) return code !== undefined && usesWrittenVariable(graph, node, code, queued);
     if (!usesInstance(graph, node, instance, queued)) return false;
     // A class may keep other things beside the handler's state, such as the buffer of its transport.
-    return !isThis(instance) || code === undefined || mayShareField(graph, node, code);
+    return !isThisOrSuper(instance) || code === undefined || mayShareField(graph, node, code);
   };
   const later = nodesAfter(call, caller);
   if (returnsPromise && isAwaited(call)) {
     // Code that awaits no I/O is atomic, and a delay would let other calls in.
-    const isOwn = instance === undefined || isThis(instance);
+    const isOwn = instance === undefined || isThisOrSuper(instance);
     const hasRead = isOwn && evaluatedBy(caller).some((node) => node.end <= call.pos && isUse(node));
     const use = hasRead ? later.find(isUse) : undefined;
     return (
@@ -151,8 +146,7 @@ function nodesAfter(call: ts.Node, caller: ts.Node): readonly ts.Node[] {
   for (let child = call; child !== caller; child = child.parent) {
     const { parent } = child;
     if (ts.isReturnStatement(parent) || ts.isThrowStatement(parent)) break;
-    const siblings: ts.Node[] = [];
-    parent.forEachChild((node) => void siblings.push(node));
+    const siblings = childrenOf(parent);
     const following = isAlternative(child) ? [] : siblings.slice(siblings.indexOf(child) + 1);
     const exit = following.findIndex((node) => ts.isReturnStatement(node) || ts.isThrowStatement(node));
     after.push(...(exit < 0 ? following : following.slice(0, exit + 1)));
@@ -207,7 +201,7 @@ function usesInstance(graph: CallGraph, node: ts.Node, instance: ts.Expression, 
 }
 
 function isSameValue(graph: CallGraph, first: ts.Node, second: ts.Node): boolean {
-  if (isThis(first) && isThis(second)) return true;
+  if (isThisOrSuper(first) && isThisOrSuper(second)) return true;
   if (first.kind !== second.kind) return false;
   if (ts.isPropertyAccessExpression(first) && ts.isPropertyAccessExpression(second))
     return (
@@ -236,7 +230,6 @@ function findChangeOfArgument(
   const search = new WriteSearch<never>(graph, {
     isWatched: (declaration) => declaration !== undefined && variables.has(declaration as ts.Declaration),
     enters: holdsWatched,
-    classify: () => undefined,
   });
   const statements = later.filter(
     (node) => ts.isExpressionStatement(node) && isInside(node, caller) && isOfThisIteration(node),

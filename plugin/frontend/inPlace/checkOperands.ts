@@ -8,8 +8,9 @@ import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isPrimitive } from "../ahead/topLevelValues.ts";
 import { callOf } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { isCallableType, membersOf } from "../types/typeKinds.ts";
 import type { AheadProject } from "./application.ts";
-import { isPromise, variantsOf } from "./readHandlers.ts";
+import { isPromise } from "./readHandlers.ts";
 
 const VALUES: ReadonlySet<string> = new Set([...TYPED_ARRAYS, "Buffer", "Date"]);
 const CONTAINERS = /^(?:Readonly)?(?:Array|Map|Set)$/;
@@ -57,7 +58,7 @@ export function checkOperands(
 
 export function returnsPromise(checker: ts.TypeChecker, declaration: ts.Node): boolean {
   const [signature] = checker.getTypeAtLocation(declaration).getCallSignatures();
-  return signature !== undefined && variantsOf(signature.getReturnType()).every((type) => isPromise(checker, type));
+  return signature !== undefined && membersOf(signature.getReturnType()).every((type) => isPromise(checker, type));
 }
 
 /**
@@ -73,7 +74,7 @@ export function findUncopyable(checker: ts.TypeChecker, whole: ts.Type, isOperan
     if ((type.flags & ts.TypeFlags.TypeParameter) !== 0)
       return search(checker.getBaseConstraintOfType(type) ?? checker.getUnknownType(), mayBeKey);
     if (type.isUnion()) {
-      const found = variantsOf(type.getNonNullableType()).map((variant) => search(variant, mayBeKey));
+      const found = membersOf(type.getNonNullableType()).map((variant) => search(variant, mayBeKey));
       return found.includes(undefined) ? undefined : found[0];
     }
     if ((type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) === 0) return undefined;
@@ -84,7 +85,7 @@ export function findUncopyable(checker: ts.TypeChecker, whole: ts.Type, isOperan
     const isKey = mayBeKey && library === "KeyObject";
     if (VALUES.has(library) || isBytes || isKey) return undefined;
     const isInstance = ((symbol?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-    if (isInstance || type.getCallSignatures().length + type.getConstructSignatures().length > 0) return type;
+    if (isInstance || isCallableType(type)) return type;
     seen.add(type);
     const isList = CONTAINERS.test(library) || checker.isTupleType(type);
     if (isList) return first(checker.getTypeArguments(type as ts.TypeReference));
@@ -95,12 +96,10 @@ export function findUncopyable(checker: ts.TypeChecker, whole: ts.Type, isOperan
     if (found !== undefined) seen.delete(type);
     return found;
   };
-  const first = (types: readonly ts.Type[]): ts.Type | undefined => {
-    for (const type of types) {
-      const found = search(type, false);
-      if (found !== undefined) return found;
-    }
-    return undefined;
-  };
+  const first = (types: readonly ts.Type[]): ts.Type | undefined =>
+    types
+      .values()
+      .map((type) => search(type, false))
+      .find((found) => found !== undefined);
   return search(whole, isOperand);
 }

@@ -18,12 +18,12 @@ import { isAccess, isDynamicImport, isStatic, isUnused } from "../desugar/nodes.
 import { printExternal, type ExternalName } from "../syntax/externalName.ts";
 import { isAssigned, isReference, unwrapped } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { nodesIn, returnedBy } from "../syntax/walk.ts";
 import { restrictionOn } from "../validate/outsideWorld.ts";
 import type { AheadProject } from "./application.ts";
 import { isTestFile } from "./checkCallers.ts";
 import { foreignNameOf } from "./foreignNames.ts";
-import { FRESH, FreshnessAnalysis, holdsWatched, isGlobalMember, returnedBy, SHARED } from "./freshness.ts";
+import { FRESH, FreshnessAnalysis, holdsWatched, isGlobalMember, SHARED } from "./freshness.ts";
 import { addLoadingStatements, packageConfiguredBy, packagesOf } from "./loadingStatements.ts";
 import { mayBePromise } from "./readHandlers.ts";
 import { partAround, PureSlice } from "./slice.ts";
@@ -200,7 +200,6 @@ function findWrites(
       isWatched: (declaration) => declaration === variable,
       enters: (frame) =>
         holdsWatched(frame) || (readers.has(partAround(frame.code)) && !called.has(partAround(frame.code))),
-      classify: () => undefined,
     });
     const users = new Set([...uses, ...loaderUses].filter(isApplication).map(codeAround));
     const [write] = [...users].flatMap((code) => search.find({ code, receiver: FRESH, parameters: [FRESH] }) ?? []);

@@ -11,21 +11,14 @@ import { ts } from "ts-morph";
 import { UPSERTS } from "../../../decorators/collections.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
-import {
-  functionOf,
-  isCallee,
-  isTopLevel,
-  type CallGraph,
-  type FunctionWithBody,
-  type Invocation,
-} from "../ahead/callGraph.ts";
+import { functionOf, isTopLevel, type CallGraph, type FunctionWithBody, type Invocation } from "../ahead/callGraph.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isInside } from "../ahead/copyCode.ts";
 import { isPrimitive } from "../ahead/topLevelValues.ts";
-import { isAccess, isAssignment, isStatic, type MemberAccess } from "../desugar/nodes.ts";
+import { isAccess, isAssignment, isStatic, isThisOrSuper, type MemberAccess } from "../desugar/nodes.ts";
 import { CHANGING } from "../syntax/isMutated.ts";
 import { isWrapper, unwrapped } from "../syntax/references.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { nodesIn, returnedBy } from "../syntax/walk.ts";
 import { foreignNameOf } from "./foreignNames.ts";
 
 /** In ascending order: the object may be watched; it is new, but its parts may be watched; no part of it is. */
@@ -71,7 +64,7 @@ export class FreshnessAnalysis {
   #compute(node: ts.Node, frame: CodeFrame): Freshness {
     if (isWrapper(node) || ts.isAwaitExpression(node)) return this.of(node.expression, frame);
     if (ts.isSpreadElement(node) || ts.isSpreadAssignment(node)) return partOf(this.of(node.expression, frame));
-    if (node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword) return frame.receiver;
+    if (isThisOrSuper(node)) return frame.receiver;
     if (ts.isPropertyAssignment(node)) return this.of(node.initializer, frame);
     if (ts.isShorthandPropertyAssignment(node)) return this.of(node.name, frame);
     if (ts.isArrayLiteralExpression(node)) return this.#container(node.elements, frame);
@@ -197,13 +190,6 @@ const assignmentsIn = memoise((code: ts.Node): readonly ts.BinaryExpression[] =>
     .filter(isAssignment)
     .filter(({ left }) => ts.isIdentifier(left)),
 );
-
-/** Lists the expressions that a function returns. */
-export function returnedBy({ body }: FunctionWithBody): readonly ts.Expression[] {
-  if (!ts.isBlock(body)) return [body];
-  const statements = nodesIn(body, (node) => !isCallee(node)).filter(ts.isReturnStatement);
-  return statements.flatMap(({ expression }) => expression ?? []);
-}
 
 /** Tests for a static field, or a variable that a module or a namespace exports. */
 export function isGlobalMember(member: ts.Node): boolean {

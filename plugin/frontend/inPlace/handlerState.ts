@@ -20,7 +20,7 @@ export function mayShareField(graph: CallGraph, self: ts.Node, handler: ts.Node)
   const code = [functionOf(member) ?? [], call && ts.isCallExpression(call) ? graph.calleesOf(call) : []].flat();
   const [changed, used] = [fieldsOf(graph, changing), fieldsOf(graph, [self, ...selves(nodesReachedBy(graph, code))])];
   // `const { votes } = this` and `count(this)` may use any field.
-  return changed.has(undefined) || used.has(undefined) || [...used].some((field) => changed.has(field));
+  return changed.has(undefined) || used.has(undefined) || !used.isDisjointFrom(changed);
 }
 
 /** Tests for a variable that a handler changes, and for a call of other code that uses one. */
@@ -36,7 +36,6 @@ export function usesWrittenVariable(
   const search = new WriteSearch<never>(graph, {
     isWatched: (variable) => variable !== undefined && variables.has(variable) && !isInside(variable, handler),
     enters: () => true,
-    classify: () => undefined,
   });
   return search.find({ code: handler, receiver: FRESH, parameters: [FRESH] }) !== undefined;
 }

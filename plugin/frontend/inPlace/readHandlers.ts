@@ -2,10 +2,12 @@
 import { ts } from "ts-morph";
 import { functionOf, nameOf, type FunctionWithBody } from "../ahead/callGraph.ts";
 import type { Report } from "../reporter.ts";
+import { globalType } from "../syntax/declarationOf.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { membersOf } from "../types/typeKinds.ts";
 import type { AheadProject } from "./application.ts";
 import { foreignNameOf } from "./foreignNames.ts";
 
@@ -126,26 +128,19 @@ function describe(declaration: ts.Node | undefined, handler: ts.Node): string {
 /** Classifies what a function returns. With `void | Promise<void>`, its callers are prepared for a promise. */
 export function resultOfHandler(checker: ts.TypeChecker, handler: ts.Node): "void" | "promise" | "value" {
   const signatures = checker.getTypeAtLocation(handler).getCallSignatures();
-  const results = signatures.flatMap((signature) => variantsOf(signature.getReturnType()));
+  const results = signatures.flatMap((signature) => membersOf(signature.getReturnType()));
   const others = results.filter(({ flags }) => (flags & (ts.TypeFlags.VoidLike | ts.TypeFlags.Never)) === 0);
   if (signatures.length === 0 || !others.every((type) => isPromise(checker, type))) return "value";
   return others.length === 0 ? "void" : "promise";
-}
-
-export function variantsOf(type: ts.Type): readonly ts.Type[] {
-  return type.isUnion() ? type.types : [type];
 }
 
 /** Tests for the language's own promise. A subclass or another thenable has members that a delayed call would lack. */
 export function isPromise(checker: ts.TypeChecker, type: ts.Type): boolean {
   const symbol = type.getSymbol();
   const names = ["Promise", "PromiseLike"];
-  return (
-    symbol !== undefined &&
-    names.some((name) => checker.resolveName(name, undefined, ts.SymbolFlags.Type, false) === symbol)
-  );
+  return symbol !== undefined && names.some((name) => globalType(name, checker) === symbol);
 }
 
 export function mayBePromise(checker: ts.TypeChecker, node: ts.Node): boolean {
-  return variantsOf(checker.getTypeAtLocation(node)).some((type) => isPromise(checker, type));
+  return membersOf(checker.getTypeAtLocation(node)).some((type) => isPromise(checker, type));
 }

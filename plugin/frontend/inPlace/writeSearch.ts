@@ -37,7 +37,7 @@ export interface SearchRules<Kind> {
   readonly isWatched: IsWatched;
   readonly enters: (frame: CodeFrame) => boolean;
   /** Classifies a node that is no write. The search ends at the first that has a kind. */
-  readonly classify: (node: ts.Node, frame: CodeFrame) => Kind | undefined;
+  readonly classify?: (node: ts.Node, frame: CodeFrame) => Kind | undefined;
 }
 
 /** The functions of the library that change their first argument. */
@@ -63,7 +63,7 @@ export class WriteSearch<Kind> {
       isCallee(node) ? runs(node) : !isErased(node) && !ts.isDecorator(node);
     const enters = (node: ts.Node): boolean => node === frame.code || isEvaluated(node);
     for (const node of nodesIn(frame.code, enters)) {
-      const kind = this.#isWrite(node, frame) ? "write" : this.rules.classify(node, frame);
+      const kind = this.#isWrite(node, frame) ? "write" : this.rules.classify?.(node, frame);
       if (kind !== undefined) return { kind, node, calls: [] };
       for (const callee of this.#framesOf(node, frame)) {
         const found = this.#isNew(callee) && this.rules.enters(callee) ? this.find(callee) : undefined;

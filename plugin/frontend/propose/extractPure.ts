@@ -11,7 +11,7 @@ import { withLineFeeds } from "../../loader/lines.ts";
 import type { Edit } from "../../diagnostics/diagnostic.ts";
 import { functionOf, isCallee, isTopLevel, type CallGraph } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
-import { isAccess } from "../desugar/nodes.ts";
+import { isAccess, isThisOrSuper } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
 import type { AheadProject } from "../inPlace/application.ts";
 import { findUncopyable } from "../inPlace/checkOperands.ts";
@@ -135,7 +135,7 @@ class FunctionBody {
   /** Tests for a value that the top of the module lacks, or that changes. */
   #isLocal(node: ts.Node): boolean {
     const { graph } = this.application;
-    if (node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword) return true;
+    if (isThisOrSuper(node)) return true;
     const declaration = ts.isIdentifier(node) && isReference(node) ? graph.declarationOf(node) : undefined;
     if (declaration === undefined || !graph.isOwn(declaration) || isInside(declaration, this.call)) return false;
     return ownerOf(declaration) !== undefined || graph.writesOf(declaration).length > 0;

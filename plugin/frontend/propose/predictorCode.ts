@@ -6,7 +6,7 @@ import { cached } from "../../model/lookUp.ts";
 import { nameOf, type CallGraph, type FunctionWithBody } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
-import { thisContainer } from "../desugar/nodes.ts";
+import { isNonPublic, thisContainer } from "../desugar/nodes.ts";
 import { isReference, referencedSymbol } from "../syntax/references.ts";
 import type { ExtractedPure } from "./extractPure.ts";
 import { EditBlocker } from "./editBlocker.ts";
@@ -78,9 +78,7 @@ const SHORTHAND = "\0";
 function isHiddenFrom(graph: CallGraph, access: ts.PropertyAccessExpression, handler: ts.Node): boolean {
   const member = graph.declarationOf(access);
   if (member === undefined) return false;
-  const flags = ts.getCombinedModifierFlags(member);
-  const isHidden =
-    ts.isPrivateIdentifier(access.name) || (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
+  const isHidden = ts.isPrivateIdentifier(access.name) || isNonPublic(member);
   return isHidden && !isInside(handler, ts.findAncestor(member, ts.isClassLike) ?? member);
 }
 

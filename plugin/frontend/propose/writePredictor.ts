@@ -19,12 +19,12 @@ import { isCallee, type FunctionWithBody } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { leaves } from "../ahead/suggestPredictors.ts";
-import { isAssignment } from "../desugar/nodes.ts";
+import { isAssignment, isPath } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
 import type { AheadProject } from "../inPlace/application.ts";
 import { checkPredictor } from "../inPlace/checkPredictor.ts";
 import { boundNames, isAssigned, isReference, unwrapped } from "../syntax/references.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { childrenOf, nodesIn } from "../syntax/walk.ts";
 import type { ExtractedPure } from "./extractPure.ts";
 import { ownerOf, type CallRoutes } from "./hotCalls.ts";
 import { EditBlocker } from "./editBlocker.ts";
@@ -91,9 +91,7 @@ export class PredictorWriter {
   }
 
   #children(node: ts.Node): PredictorCode {
-    const children: ts.Node[] = [];
-    node.forEachChild((child) => void children.push(child));
-    return children.flatMap((child) => this.#slice(child));
+    return childrenOf(node).flatMap((child) => this.#slice(child));
   }
 
   /** Goes backwards, because the later statements decide which of the earlier ones are needed. */
@@ -310,9 +308,4 @@ function isDeclaredBy(name: ts.Identifier): boolean {
   const { parent } = name;
   const isVariable = ts.isVariableDeclaration(parent) || ts.isParameter(parent) || ts.isBindingElement(parent);
   return isVariable && parent.name === name;
-}
-
-function isPath(node: ts.Node): boolean {
-  if (ts.isPropertyAccessExpression(node)) return isPath(node.expression);
-  return ts.isIdentifier(node) || node.kind === ts.SyntaxKind.ThisKeyword;
 }

@@ -6,18 +6,17 @@
  */
 import type { Node } from "ts-morph";
 import type { OpenProject } from "../project/project.ts";
-import { searchAnew } from "../syntax/ask.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { testedTypes } from "../types/identityTest.ts";
 import { isData } from "../types/operandSources.ts";
 import { roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
 
-export function comparesData({ cache, checker }: OpenProject, role: DecoratedClass): boolean {
+export function comparesData(open: OpenProject, role: DecoratedClass): boolean {
   // In a protocol, only declared objects are refused, but any value may differ from that in a service's plain class.
   const test = ({ compilerNode }: Node): boolean =>
-    testedTypes(compilerNode, checker).some((type) => role.isService || isData(type));
+    testedTypes(compilerNode, open.checker).some((type) => role.isService || isData(type));
   const question = role.isService ? "tests any value for identity" : "tests data for identity";
-  const code = new SearchedCode(cache?.search ?? searchAnew);
+  const code = new SearchedCode(open);
   return roleCode(role, code).units.some((unit) => code.find(unit, question, test).length > 0);
 }

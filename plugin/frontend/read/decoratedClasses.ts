@@ -15,6 +15,7 @@ import { lineageOf } from "../syntax/lineage.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { visitTree } from "../syntax/walk.ts";
 
 export type DecoratorEffect = "harmless" | "unknown" | "hiding";
 
@@ -132,11 +133,9 @@ function classifyClasses(open: OpenProject): readonly ClassifiedClass[] {
 
 function classesIn(root: ts.Node): readonly ts.ClassLikeDeclaration[] {
   const found: ts.ClassLikeDeclaration[] = [];
-  const visit = (node: ts.Node): void => {
+  visitTree(root, (node) => {
     if (ts.isClassLike(node) && !(ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Ambient)) found.push(node);
-    ts.forEachChild(node, visit);
-  };
-  visit(root);
+  });
   return found;
 }
 

@@ -3,23 +3,20 @@
  * hold them if its own class runs: no proof then depends on its state.
  */
 import { isBuiltin } from "node:module";
-import { Node, type ParameterDeclaration, type PropertyDeclaration } from "ts-morph";
+import { Node } from "ts-morph";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { OpenProject } from "../project/project.ts";
 import { askAnew } from "../syntax/ask.ts";
 import { externalName } from "../syntax/externalName.ts";
-import { lineageOf } from "../syntax/lineage.ts";
 import { comesFromSink, notHoldable, notPlain } from "../syntax/plainData.ts";
 import { isAssigned } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 import { isBinding } from "../syntax/riven/rivenName.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { declaredFields } from "./readFields.ts";
+import { everyFieldDeclaration, type FieldNode } from "./readFields.ts";
 import { isolatedFields } from "./readIsolated.ts";
 import { requestedChange } from "./requestedChange.ts";
-
-type Field = PropertyDeclaration | ParameterDeclaration;
 
 /** Lists the fields of a role that may hold such objects, and do. Each makes the role opaque. */
 export function foreignFields(open: OpenProject, role: DecoratedClass): readonly OpaqueConstruct[] {
@@ -31,8 +28,7 @@ export function findForeignFields(open: OpenProject, role: DecoratedClass): read
   const isolated = isolatedFields(open, role);
   const { checker, root, cache } = open;
   const ask = cache?.ask ?? askAnew;
-  return lineageOf(role.node)
-    .classes.flatMap(declaredFields)
+  return everyFieldDeclaration(role.node)
     .filter((field) => !isolated.includes(field.getName()))
     .filter((field) => mayBeForeign(field) && !isBound(field) && !comesFromSink(field))
     .flatMap((field) => {
@@ -50,12 +46,12 @@ export function findForeignFields(open: OpenProject, role: DecoratedClass): read
 }
 
 /** Each node and each restart needs state of its own, and an argument that is not plain data cannot be copied. */
-export function mayBeForeign(field: Field): boolean {
+export function mayBeForeign(field: FieldNode): boolean {
   return Node.isParameterDeclaration(field) ? field.hasInitializer() : decoratorOf(field, "Durable") === undefined;
 }
 
 /** Tests whether a field is bound to a runtime facility instead of holding state. */
-export function isBound(field: Field): boolean {
+export function isBound(field: FieldNode): boolean {
   if (Node.isParameterDeclaration(field)) return false;
   const written = field.getInitializer();
   const isOthers = Node.isPropertyAccessExpression(written) && written.getName() === "others";

@@ -53,12 +53,11 @@ export function describeKeyInput(
 /** Lists the properties of any of some payloads, each with all of its types. */
 function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
   const all = payloads.flatMap((payload) => (payload.kind === "object" ? payload.properties : []));
-  return [...new Set(all.map(({ name }) => name))].map((name) => {
-    const namesakes = all.filter((column) => column.name === name);
-    return named(
+  return [...Map.groupBy(all, ({ name }) => name)].map(([name, namesakes]) =>
+    named(
       name,
       unionOf(namesakes.map(({ schema }) => schema)),
       namesakes.some(({ optional }) => optional),
-    );
-  });
+    ),
+  );
 }

@@ -8,6 +8,7 @@ import { globalType, symbolOf } from "../syntax/declarationOf.ts";
 import { literalOf } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
+import { isListType, valueTypesOf } from "../types/typeKinds.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
 
 /** Lists the fields that the plan of a role, or its `@Service`, declares to be isolated. */
@@ -72,11 +73,9 @@ export function entryTypes(map: ts.Type, checker: ts.TypeChecker): readonly ts.T
 
   function partsOf(type: ts.Type): readonly ts.Type[] {
     if (type.isUnionOrIntersection()) return type.types;
-    const isList = checker.isArrayType(type) || checker.isTupleType(type);
-    if (isList || isGlobal(type, "Map") || isGlobal(type, "Set")) return argumentsOf(type);
+    if (isListType(type, checker) || isGlobal(type, "Map") || isGlobal(type, "Set")) return argumentsOf(type);
     if ((type.flags & ts.TypeFlags.Object) === 0) return [];
-    const properties = type.getProperties().map((property) => checker.getTypeOfSymbol(property));
-    return [...properties, ...checker.getIndexInfosOfType(type).map((index) => index.type)];
+    return valueTypesOf(type, checker);
   }
 
   for (const type of types) {

@@ -3,6 +3,7 @@ import { Node, ts, type CallExpression, type Symbol as MorphSymbol } from "ts-mo
 import { isParameterName } from "../../../decorators/markers.ts";
 import type { Schema } from "../../../decorators/schema.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
+import { isNonPublic } from "../desugar/nodes.ts";
 import { modulesLoaded } from "../project/modulesReached.ts";
 import type { OpenProject } from "../project/project.ts";
 import { globalType } from "../syntax/declarationOf.ts";
@@ -62,10 +63,7 @@ export function portName(call: CallExpression): string | undefined {
 export function findMethodProblem(member: MorphSymbol, at: Node, checker: ts.TypeChecker): string | undefined {
   const name = member.getName();
   if (!isParameterName(name) || name === "id" || name === "then") return "has a name that no request can have";
-  const modifiers = member
-    .getDeclarations()
-    .map((node) => ts.getCombinedModifierFlags(node.compilerNode as ts.Declaration));
-  if (modifiers.some((flags) => flags & ts.ModifierFlags.NonPublicAccessibilityModifier)) return "is not public";
+  if (member.compilerSymbol.declarations?.some(isNonPublic) === true) return "is not public";
   const [signature, overload] = member.getTypeAtLocation(at).getCallSignatures();
   if (signature === undefined || member.isOptional()) return "is not a required method";
   if (overload !== undefined) return "has overloads";

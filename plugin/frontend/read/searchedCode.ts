@@ -1,5 +1,6 @@
 import { Node } from "ts-morph";
 import { cached } from "../../model/lookUp.ts";
+import type { OpenProject } from "../project/project.ts";
 import type { Search } from "../syntax/ask.ts";
 import { evaluatedIn, isNotEvaluated } from "../syntax/walk.ts";
 
@@ -17,8 +18,8 @@ export class SearchedCode {
   readonly #search: Search;
   readonly #pieces = new Map<Node, readonly Piece[]>();
 
-  constructor(search: Search) {
-    this.#search = search;
+  constructor({ cache }: OpenProject) {
+    this.#search = cache?.search ?? ((_root, _question, find) => find());
   }
 
   /**

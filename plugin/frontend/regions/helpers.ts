@@ -2,13 +2,12 @@
 import { ts } from "ts-morph";
 import type { Region } from "../../model/effect.ts";
 import { memoise } from "../../model/term.ts";
-import { baseOf } from "../desugar/nodes.ts";
+import { baseOf, hasModifier } from "../desugar/nodes.ts";
 import { nodesIn } from "../syntax/walk.ts";
 
 /** Tests whether a node is an instance member of the role or of a base class, so that `this` is the node. */
 export function isNodeMember(node: ts.Node | undefined, owner: ts.ClassDeclaration, checker: ts.TypeChecker): boolean {
-  if (node === undefined || !ts.isClassElement(node)) return false;
-  if ((ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Static) !== 0) return false;
+  if (node === undefined || !ts.isClassElement(node) || hasModifier(node, ts.SyntaxKind.StaticKeyword)) return false;
   return node.parent === owner || lineage(owner, checker).some((base) => base === node.parent);
 }
 

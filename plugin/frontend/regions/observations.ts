@@ -4,7 +4,7 @@ import type { Slot } from "../../core/ir/ir.ts";
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 import { joinValues, UNKNOWN, type Access, type ThrowSite, type ValueFacts } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
-import type { Span } from "../../model/span.ts";
+import { keyOf, type Span } from "../../model/span.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOfOffsets } from "../syntax/source/spanOf.ts";
@@ -106,10 +106,6 @@ function contentsOf(
     if (ts.isShorthandPropertyAssignment(property)) return property.name;
     return ts.isSpreadAssignment(property) ? property.expression : undefined;
   });
-}
-
-function keyOf({ file, start, end }: Span): string {
-  return `${String(start)}:${String(end)}:${file}`;
 }
 
 /** Lists the subexpressions of which an expression yields one. */

@@ -3,8 +3,8 @@ import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/conventions.ts";
 import { ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
-import { usesScheduler, type Effect } from "../../model/effect.ts";
-import { findRole, writesTo, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { type SendEffect, usesScheduler } from "../../model/effect.ts";
+import { findRole, type Handler, type Protocol, type Role, sendsIn, writesTo } from "../../model/protocol.ts";
 import { durableMembers, mutableDurableFields } from "../checkDurableData.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -168,10 +168,9 @@ function listenedFields({ isolated, handlers }: Role): readonly string[] {
 function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): boolean {
   const role = findRole(protocol, sender);
   if (role === undefined || role.external) return false;
-  const isUnproven = (effect: Effect): boolean => {
-    if (effect.kind !== "send") return false;
+  const isUnproven = (effect: SendEffect): boolean => {
     const reachesReceiver = effect.message === messageOf(receiver) && effect.roles.includes(receiver.role);
     return reachesReceiver && (effect.unproven === true || receiver.isPayloadListed === true);
   };
-  return !isFollowed(role) || role.handlers.some(({ body }) => body?.effects.some(isUnproven));
+  return !isFollowed(role) || role.handlers.flatMap(sendsIn).some(isUnproven);
 }

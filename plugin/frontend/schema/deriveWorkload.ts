@@ -2,7 +2,7 @@
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
 import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
-import { classRoles, type Handler, type Protocol } from "../../model/protocol.ts";
+import { classRoles, type Handler, type Protocol, writesIn, writesTo } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import type { Effect } from "../../model/effect.ts";
@@ -44,21 +44,17 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
 }
 
 /** Tests whether a handler stores an entry under a random key. */
-function createsKeys({ body }: Handler): boolean {
-  const keys = (body?.effects ?? []).flatMap((effect) => (effect.kind === "write" ? effect.cell.keys : []));
-  return keys
-    .flatMap((key) => termsWithin(key))
+function createsKeys(handler: Handler): boolean {
+  return writesIn(handler)
+    .flatMap(({ cell }) => cell.keys.flatMap((key) => termsWithin(key)))
     .some((term) => term.kind === "opaque" && term.input?.source === "random");
 }
 
 /** Lists the requests that insert into a collection whose entries another request only looks up, and may then throw. */
 function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
   const requests = handlers.filter(({ trigger }) => "replies" in trigger);
-  const inserts = ({ body }: Handler, field: string): boolean =>
-    body?.effects.some((effect) => {
-      if (effect.kind !== "write" || effect.operation !== "set") return false;
-      return effect.cell.field === field && effect.cell.keys.length === 1;
-    }) === true;
+  const inserts = (handler: Handler, field: string): boolean =>
+    writesTo(handler, field).some(({ operation, cell }) => operation === "set" && cell.keys.length === 1);
   const needed = requests.flatMap((handler) =>
     (handler.body?.throws.length === 0 ? [] : (handler.body?.reads ?? []))
       .filter(({ cell }) => cell.keys.length === 1 && !inserts(handler, cell.field))
@@ -69,10 +65,8 @@ function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
 
 /** Lists the messages that name no entry, add none and at most reply, but share state with messages that name one. */
 function rareAmong(handlers: readonly Handler[]): readonly Handler[] {
-  const cellsOf = ({ body }: Handler): readonly Cell[] =>
-    [...(body?.reads ?? []), ...(body?.effects.filter((effect) => effect.kind === "write") ?? [])].map(
-      ({ cell }) => cell,
-    );
+  const cellsOf = (handler: Handler): readonly Cell[] =>
+    [...(handler.body?.reads ?? []), ...writesIn(handler)].map(({ cell }) => cell);
   const isFromMessage = (key: Term): boolean =>
     termsWithin(key, (term) => (term.kind === "opaque" ? [] : subterms(term))).some(
       ({ kind }) => kind === "payload" || kind === "sender",

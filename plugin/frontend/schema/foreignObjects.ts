@@ -5,7 +5,6 @@ import { analyseProject } from "../read/analyseRoles.ts";
 import { durableObjects } from "../read/durableObjects.ts";
 import { isKeptInstance } from "../read/foreignState.ts";
 import { requestedChange } from "../read/requestedChange.ts";
-import { searchAnew } from "../syntax/ask.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { comparisonsWithConstants } from "../types/comparedWithConstant.ts";
 import { roleCode } from "../read/roleCode.ts";
@@ -24,7 +23,7 @@ export function mayHoldForeignObjects(open: OpenProject, role: Role, declaration
   // An interface or `any` may hide such an object. A deployment does not track the state of these roles anyway.
   if ((change === "ahead" || role.isSkipped === true) && durableObjects(open, declaration.node).length === 0)
     return true;
-  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const code = new SearchedCode(open);
   const { units } = roleCode(declaration, code);
   const find = (question: string, test: (node: Node) => boolean): readonly Node[] =>
     units.flatMap((unit) => code.find(unit, question, test));

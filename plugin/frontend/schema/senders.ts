@@ -11,11 +11,10 @@ import { Node } from "ts-morph";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { activeRoles, externalOption, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import { activeRoles, externalOption, findRole, type Handler, type Protocol, sendsIn } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { foreignDecorators } from "../read/foreignDecorators.ts";
 import type { OpenProject } from "../project/project.ts";
-import { searchAnew } from "../syntax/ask.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { isPeers, isRef, refTargets } from "../syntax/riven/rivenTypes.ts";
 import { roleDeclaration, roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
@@ -68,7 +67,7 @@ export function refuseUnknownSenders(open: OpenProject, protocol: Protocol): rea
     const isSent = sends.some((send) => send.role === handler.role && send.handler === messageOf(handler));
     return !isSent && externalOption(handler) === undefined;
   };
-  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const code = new SearchedCode(open);
   const servers = protocol.roles.filter(({ external }) => !external);
   return servers.flatMap(({ name: role, handlers }) => {
     // The variants of a handler share its declaration.
@@ -134,15 +133,13 @@ function findSends(
   const unknown = edges.map(({ from }) => from).filter(({ kind }) => kind === "unknown");
   const analysed = protocol.roles
     .flatMap(({ handlers }) => handlers)
-    .flatMap(({ role: sender, body }) =>
-      (body?.effects ?? []).flatMap((effect): readonly Send[] =>
-        effect.kind === "send"
-          ? effect.roles.map((role) => ({ sender, role, handler: effect.message, span: effect.span }))
-          : [],
+    .flatMap((handler) =>
+      sendsIn(handler).flatMap(({ roles, message, span }) =>
+        roles.map((role): Send => ({ sender: handler.role, role, handler: message, span })),
       ),
     );
   if (unknown.length === 0) return { sends: analysed, opaque: [] };
-  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const code = new SearchedCode(open);
   const opaque = roleDeclarations(open.sources).flatMap((role): readonly OpaqueSender[] => {
     const span = unknown.find((sender) => sender.role === role.name)?.span;
     if (span === undefined) return [];

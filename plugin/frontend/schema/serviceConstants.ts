@@ -10,7 +10,6 @@ import { Node, ts } from "ts-morph";
 import type { Span } from "../../model/span.ts";
 import { hasLiteralValue, isPlainData } from "../ahead/topLevelValues.ts";
 import type { OpenProject } from "../project/project.ts";
-import { searchAnew } from "../syntax/ask.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
@@ -28,8 +27,7 @@ export function readServiceConstants(open: OpenProject, service: ts.ClassDeclara
   const file = open.fileAt(service.getSourceFile().fileName);
   const role = roleDeclarations(file === undefined ? [] : [file]).find(({ node }) => node.compilerNode === service);
   if (role === undefined) throw new Error("A service has no declaration.");
-  const code = new SearchedCode(open.cache?.search ?? searchAnew);
-  const { units, classes } = roleCode(role, code);
+  const { units, classes } = roleCode(role, new SearchedCode(open));
 
   // The author's word covers what only a `pure` function or a sink uses.
   const used = new Set<Node>(classes);

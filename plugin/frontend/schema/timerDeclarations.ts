@@ -3,7 +3,6 @@ import { Node } from "ts-morph";
 import { SCHEDULERS, type BoundDeclaration } from "../../../decorators/ambient.ts";
 import { moduleNameOf, packageOf } from "../../loader/packageOf.ts";
 import type { OpenProject } from "../project/project.ts";
-import { searchAnew } from "../syntax/ask.ts";
 import { externalName } from "../syntax/externalName.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { roleCode } from "../read/roleCode.ts";
@@ -15,7 +14,7 @@ import { SearchedCode } from "../read/searchedCode.ts";
  * the log misses it. The runtime therefore checks that a loader has bound each of them.
  */
 export function timerDeclarations(open: OpenProject, role: DecoratedClass): readonly BoundDeclaration[] {
-  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const code = new SearchedCode(open);
   const ownPackage = packageOf(role.node.getSourceFile().getFilePath()).name;
   const units = roleCode(role, code).units.filter((unit) => code.find(unit, "is a scheduler", isScheduler).length > 0);
   return units.map((unit) => {
@@ -33,7 +32,7 @@ export function timerDeclarations(open: OpenProject, role: DecoratedClass): read
 
 /** Tests whether a role's code calls a function that would misread the views of the state; see runtime/state/plainView.ts. */
 export function readsInternals(open: OpenProject, role: DecoratedClass): boolean {
-  const code = new SearchedCode(open.cache?.search ?? searchAnew);
+  const code = new SearchedCode(open);
   const isReader = (node: Node): boolean => {
     const { module, path = [] } = externalName(node) ?? {};
     return READS_INTERNALS.has(path.at(-1) ?? "") && (module === undefined || isBuiltin(module));

@@ -7,7 +7,7 @@ import { ts } from "ts-morph";
 import { isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
 import { isReference, isWrapper, unwrapped } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { childrenOf, nodesIn } from "../syntax/walk.ts";
 import { installedWith } from "./installedWith.ts";
 import { isDropped, isSetting } from "./isSetting.ts";
 import { declarationOf, ofImport, originOf, type Origin } from "./origins.ts";
@@ -204,8 +204,7 @@ function meaningOf(program: ts.Program, node: ts.Node): string {
     const declaration = isReference(node) ? declarationOf(program, node) : undefined;
     return declaration === undefined ? node.text : placeOf(declaration);
   }
-  const parts: string[] = [];
-  node.forEachChild((child) => void parts.push(meaningOf(program, child)));
+  const parts = childrenOf(node).map((child) => meaningOf(program, child));
   if (parts.length === 0 || ts.isPrefixUnaryExpression(node)) parts.push(node.getText());
   return `${String(node.kind)}(${parts.join()})`;
 }

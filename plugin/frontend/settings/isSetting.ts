@@ -9,9 +9,8 @@
  *     const Exact = Decimal.clone();             // an operation: a setter needs an argument
  */
 import { ts } from "ts-morph";
-import { isAccess } from "../desugar/nodes.ts";
+import { isAccess, userOf } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
-import { isWrapper } from "../syntax/references.ts";
 
 /** @param madeBy The call that has made the receiver. It is absent for the package's own exports. */
 export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, madeBy: ts.Node | undefined): boolean {
@@ -61,10 +60,6 @@ const SEQUENCES: ReadonlySet<ts.SyntaxKind> = new Set([
   ...[ts.SyntaxKind.AmpersandAmpersandToken, ts.SyntaxKind.BarBarToken],
   ...[ts.SyntaxKind.QuestionQuestionToken, ts.SyntaxKind.CommaToken],
 ]);
-
-function userOf(node: ts.Node): ts.Node {
-  return isWrapper(node.parent) || ts.isAwaitExpression(node.parent) ? userOf(node.parent) : node;
-}
 
 function returnsArgument(checker: ts.TypeChecker, { type, typeParameters }: ts.SignatureDeclaration): boolean {
   const isParameter = (node: ts.Node): boolean => {

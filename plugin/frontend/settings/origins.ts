@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import { projectFile } from "../desugar/modules.ts";
 import { isAccess, isDynamicImport } from "../desugar/nodes.ts";
 import { packageNamedBy, specifierAround } from "../inPlace/foreignNames.ts";
+import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isReference, isWrapper, referencedSymbol } from "../syntax/references.ts";
 
 export interface Origin {
@@ -66,9 +67,7 @@ function member(owner: Origin | undefined, name: string): Origin | undefined {
 
 /** Finds the value that a name stands for, behind any imports. */
 export function declarationOf(program: ts.Program, node: ts.Node): ts.Declaration | undefined {
-  const symbol = symbolOf(program, node);
-  const isAlias = symbol !== undefined && (symbol.flags & ts.SymbolFlags.Alias) !== 0;
-  return (isAlias ? program.getTypeChecker().getAliasedSymbol(symbol) : symbol)?.valueDeclaration;
+  return resolveAlias(symbolOf(program, node), program.getTypeChecker())?.valueDeclaration;
 }
 
 /** Resolves a variable, or a member of a module. Resolving every member would take as long as checking the application. */

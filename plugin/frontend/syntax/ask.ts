@@ -16,5 +16,3 @@ export const askAnew: Ask = (_node, _question, find) => find();
  * @param find Returns nodes in source order. The result may depend only on the piece of code and on types.
  */
 export type Search = (root: Node, question: string, find: () => readonly Node[]) => readonly Node[];
-
-export const searchAnew: Search = (_root, _question, find) => find();

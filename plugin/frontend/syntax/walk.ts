@@ -38,6 +38,13 @@ export function visitTree(root: ts.Node, visit: (node: ts.Node) => void): void {
   });
 }
 
+/** Lists the children that `forEachChild` visits. */
+export function childrenOf(node: ts.Node): readonly ts.Node[] {
+  const children: ts.Node[] = [];
+  node.forEachChild((child) => void children.push(child));
+  return children;
+}
+
 /** Lists a node and its descendants outside types, parents first. */
 export function nodesIn(root: ts.Node, enters: (node: ts.Node) => boolean = () => true): readonly ts.Node[] {
   const found: ts.Node[] = [];
@@ -50,6 +57,13 @@ export function nodesIn(root: ts.Node, enters: (node: ts.Node) => boolean = () =
   };
   visit(root);
   return found;
+}
+
+/** Lists the expressions that a function returns. */
+export function returnedBy({ body }: { readonly body: ts.ConciseBody }): readonly ts.Expression[] {
+  if (!ts.isBlock(body)) return [body];
+  const statements = nodesIn(body, (node) => !ts.isFunctionLike(node)).filter(ts.isReturnStatement);
+  return statements.flatMap(({ expression }) => expression ?? []);
 }
 
 /** Finds the innermost node that contains a range. */

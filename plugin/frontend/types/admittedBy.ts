@@ -1,7 +1,7 @@
 /** Describes a type from below. A schema describes it from above, because it omits brands and other refinements. */
 import { ts } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
-import { membersOf } from "./typeKinds.ts";
+import { isListType, membersOf } from "./typeKinds.ts";
 
 const { TypeFlags } = ts;
 
@@ -20,8 +20,7 @@ export function admittedBy(
     const { kind } = describe(member);
     if (seen.has(member) || kind === "typedArray" || kind === "date") return true;
     if (kind === "opaque") return false;
-    const isList = checker.isArrayType(member) || checker.isTupleType(member);
-    const isCollection = isList || kind === "set" || kind === "map";
+    const isCollection = isListType(member, checker) || kind === "set" || kind === "map";
     const parts = isCollection
       ? checker.getTypeArguments(member as ts.TypeReference)
       : [

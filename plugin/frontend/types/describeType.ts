@@ -8,7 +8,7 @@ import { declaredName, globalType } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
 import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
-import { membersOf } from "./typeKinds.ts";
+import { isCallableType, membersOf } from "./typeKinds.ts";
 
 /** Describes types of one program, and collects the recursive ones. */
 export interface TypeDescriber {
@@ -209,7 +209,7 @@ export function createTypeDescriber(
     const element = checker.isArrayLikeType(type) ? type.getNumberIndexType() : undefined;
     if (element !== undefined) return { kind: "array", element: describe(element) };
     const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-    const isCallable = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
+    const isCallable = isCallableType(type);
     const hasMethods = type.getProperties().some((member) => isMethod(member) || isImplementedByMethod(type, member));
     if (isCallable || (!isClass && !hasMethods)) return isCallable ? opaque(type) : objectOf(type);
     if (isClass && isData(type)) return objectOf(type);

@@ -1,7 +1,7 @@
 /** Decides from its type whether the runtime can freeze the data of a durable field without breaking typed code. */
 import { ts } from "ts-morph";
 import { globalType } from "../syntax/declarationOf.ts";
-import { isScalar, membersOf } from "./typeKinds.ts";
+import { isCallableType, isListType, isScalar, membersOf, valueTypesOf } from "./typeKinds.ts";
 
 /** The part of a field's type through which its data can change. */
 export interface MutablePart {
@@ -49,7 +49,7 @@ function findInContainer(type: ts.Type, checker: ts.TypeChecker): MutablePart | 
   const text = (): string => `\`${checker.typeToString(type)}\``;
   if (isCollection(type, checker))
     return { problem: `the collection ${text()} lies inside its data`, isNestedCollection: true };
-  if (isList(type, checker)) {
+  if (isListType(type, checker)) {
     const isReadonly = checker.getIndexInfoOfType(type, ts.IndexKind.Number)?.isReadonly === true;
     return isReadonly ? undefined : { problem: `the array ${text()} is not \`readonly\`` };
   }
@@ -62,15 +62,7 @@ function findInContainer(type: ts.Type, checker: ts.TypeChecker): MutablePart | 
 
 function partsOf(type: ts.Type, checker: ts.TypeChecker): readonly ts.Type[] {
   if (type.isUnion()) return type.types;
-  if (isList(type, checker)) return checker.getTypeArguments(type as ts.TypeReference);
-  return [
-    ...type.getProperties().map((property) => checker.getTypeOfSymbol(property)),
-    ...checker.getIndexInfosOfType(type).map((index) => index.type),
-  ];
-}
-
-function isList(type: ts.Type, checker: ts.TypeChecker): boolean {
-  return checker.isArrayType(type) || checker.isTupleType(type);
+  return isListType(type, checker) ? checker.getTypeArguments(type as ts.TypeReference) : valueTypesOf(type, checker);
 }
 
 function isCollection(type: ts.Type, checker: ts.TypeChecker): boolean {
@@ -84,12 +76,8 @@ function isRecord(type: ts.Type, checker: ts.TypeChecker): boolean {
   if (type.isIntersection()) return type.types.every((member) => isRecord(member, checker));
   const isObject = (type.flags & ts.TypeFlags.Object) !== 0;
   const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
-  if (!isObject || isClass || isCallable(type)) return false;
-  return !type.getProperties().some((property) => isCallable(checker.getTypeOfSymbol(property)));
-}
-
-function isCallable(type: ts.Type): boolean {
-  return type.getCallSignatures().length + type.getConstructSignatures().length > 0;
+  if (!isObject || isClass || isCallableType(type)) return false;
+  return !type.getProperties().some((property) => isCallableType(checker.getTypeOfSymbol(property)));
 }
 
 /** The checker has no public test for the modifier that `Readonly<T>`, `as const` or an intersection gives. */

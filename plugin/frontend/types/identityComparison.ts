@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { isConstant, mayBeObject, objectTypesOf } from "./operandSources.ts";
 import { elementsOf, operandsOfSearch } from "./packageSearch.ts";
 
-const EQUALITIES: ReadonlySet<ts.SyntaxKind> = new Set([
+export const EQUALITIES: ReadonlySet<ts.SyntaxKind> = new Set([
   ts.SyntaxKind.EqualsEqualsEqualsToken,
   ts.SyntaxKind.ExclamationEqualsEqualsToken,
   ts.SyntaxKind.EqualsEqualsToken,

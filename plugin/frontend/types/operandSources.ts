@@ -1,9 +1,10 @@
 /** Tells by symbols and types where a compared value comes from: a constant, a look-up or an argument. */
 import { ts } from "ts-morph";
 import { contains } from "../syntax/contains.ts";
+import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { isOfPackage } from "./packageSearch.ts";
-import { isScalar, membersOf } from "./typeKinds.ts";
+import { isCallableType, isScalar, membersOf } from "./typeKinds.ts";
 
 /**
  * Tests for an import or a top-level name, for a part of one, and for a list that holds one. A look-up such as
@@ -70,8 +71,7 @@ export function isPassedLookUp(node: ts.Node, checker: ts.TypeChecker): boolean 
   if (!ts.isCallExpression(call) || !isPassedOn(node)) return false;
   if (!isLookUp(call, checker) || !objectTypesOf(node, checker).some(isData)) return false;
   const name = checker.getSymbolAtLocation(rootOf(call.expression));
-  const target = name && (name.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(name) : name);
-  const declaration = target?.valueDeclaration;
+  const declaration = resolveAlias(name, checker)?.valueDeclaration;
   if (declaration === undefined || isOfPackage(declaration)) return declaration !== undefined;
   const value = ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
   const isDataConstant = (part: ts.Node): boolean => {
@@ -130,6 +130,5 @@ export function hasMethods(type: ts.Type, checker: ts.TypeChecker): boolean {
 }
 
 export function isData(type: ts.Type): boolean {
-  const isCode = type.getCallSignatures().length + type.getConstructSignatures().length > 0;
-  return !isCode && (type.flags & ts.TypeFlags.Any) === 0;
+  return !isCallableType(type) && (type.flags & ts.TypeFlags.Any) === 0;
 }

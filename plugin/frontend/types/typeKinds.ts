@@ -10,6 +10,20 @@ export function membersOf(type: ts.Type): readonly ts.Type[] {
   return type.isUnion() ? type.types : [type];
 }
 
+export function isListType(type: ts.Type, checker: ts.TypeChecker): boolean {
+  return checker.isArrayType(type) || checker.isTupleType(type);
+}
+
+/** Lists the types of the properties and the index signatures of a type. */
+export function valueTypesOf(type: ts.Type, checker: ts.TypeChecker): readonly ts.Type[] {
+  const properties = type.getProperties().map((property) => checker.getTypeOfSymbol(property));
+  return [...properties, ...checker.getIndexInfosOfType(type).map((index) => index.type)];
+}
+
+export function isCallableType(type: ts.Type): boolean {
+  return type.getCallSignatures().length + type.getConstructSignatures().length > 0;
+}
+
 /** Also accepts a branded primitive, and a type parameter that extends a primitive. */
 export function isScalar(given: ts.Type): boolean {
   const type = given.getConstraint() ?? given;
@@ -57,7 +71,7 @@ export function holdsCode(checker: ts.TypeChecker, root: ts.Type, ifUnknown: boo
 function partsOf(checker: ts.TypeChecker, type: ts.Type, trustsClasses: boolean): readonly ts.Type[] {
   if (type.isUnionOrIntersection()) return type.types;
   const global = (name: string): unknown => globalType(name, checker) ?? null;
-  if (checker.isArrayType(type) || checker.isTupleType(type) || DATA_CLASSES.map(global).includes(type.getSymbol()))
+  if (isListType(type, checker) || DATA_CLASSES.map(global).includes(type.getSymbol()))
     return "target" in type ? checker.getTypeArguments(type as ts.TypeReference) : [];
   // The methods of the author's classes reach an instance only through `this`.
   const isOwnMethod = ({ valueDeclaration: node }: ts.Symbol): boolean => {

@@ -12,10 +12,12 @@
  *   examined, because TypeScript lets an `any` into any place.
  */
 import { ts } from "ts-morph";
+import { contains } from "../syntax/contains.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isMutated } from "../syntax/isMutated.ts";
 import { isAssigned, isReference, referencedSymbol, unwrapped } from "../syntax/references.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { nodesIn, returnedBy } from "../syntax/walk.ts";
+import { isCallableType, valueTypesOf } from "./typeKinds.ts";
 
 const Kind = ts.SyntaxKind;
 const COMPARISONS: ReadonlySet<ts.SyntaxKind> = new Set([
@@ -29,16 +31,10 @@ const EVIDENT_KINDS: ReadonlySet<ts.SyntaxKind> = new Set([
 
 /** @param wrapped The argument of `pure`. */
 export function hasUncheckedResult(wrapped: ts.Expression, checker: ts.TypeChecker): boolean {
-  const isEvident = returnedBy(unwrapped(wrapped))?.every((value) => hasEvidentType(value, checker)) === true;
+  const callee = unwrapped(wrapped);
+  const isInline = ts.isArrowFunction(callee) || ts.isFunctionExpression(callee);
+  const isEvident = isInline && returnedBy(callee).every((value) => hasEvidentType(value, checker));
   return !isEvident && reachesUnchecked(wrapped, checker);
-}
-
-/** Returns undefined unless the expression is a function. */
-function returnedBy(callee: ts.Expression): readonly ts.Expression[] | undefined {
-  if (!ts.isArrowFunction(callee) && !ts.isFunctionExpression(callee)) return undefined;
-  if (!ts.isBlock(callee.body)) return [callee.body];
-  const statements = nodesIn(callee.body, (node) => !ts.isFunctionLike(node)).filter(ts.isReturnStatement);
-  return statements.flatMap(({ expression }) => expression ?? []);
 }
 
 /** Tests for a value that has its type whatever the arguments are, such as `Voucher.parse(json).user`. */
@@ -134,15 +130,14 @@ function dataPartsOf(type: ts.Type, checker: ts.TypeChecker): readonly ts.Type[]
   if (checker.isArrayLikeType(type) || /^(?:Readonly)?(?:Map|Set)$/.test(type.getSymbol()?.name ?? ""))
     return checker.getTypeArguments(type as ts.TypeReference);
   if (hasCode(type, checker)) return [];
-  const properties = type.getProperties().map((property) => checker.getTypeOfSymbol(property));
-  return [...properties, ...checker.getIndexInfosOfType(type).map((index) => index.type)];
+  return valueTypesOf(type, checker);
 }
 
 /** Tests for a function, or an object with methods, such as a schema. */
 function hasCode(type: ts.Type, checker: ts.TypeChecker): boolean {
-  const isCallable = (part: ts.Type): boolean =>
-    part.getCallSignatures().length + part.getConstructSignatures().length > 0;
-  return isCallable(type) || type.getProperties().some((property) => isCallable(checker.getTypeOfSymbol(property)));
+  return (
+    isCallableType(type) || type.getProperties().some((property) => isCallableType(checker.getTypeOfSymbol(property)))
+  );
 }
 
 function isClaim(node: ts.Node, checker: ts.TypeChecker): boolean {
@@ -157,8 +152,8 @@ function isClaim(node: ts.Node, checker: ts.TypeChecker): boolean {
 function infersResultFromClaim(call: ts.CallExpression, checker: ts.TypeChecker): boolean {
   const declaration = checker.getResolvedSignature(call)?.declaration;
   if (declaration === undefined || ts.isJSDocSignature(declaration)) return false;
-  const mentions = (node: ts.Node, name: string): boolean =>
-    (ts.isIdentifier(node) && node.text === name) || ts.forEachChild(node, (child) => mentions(child, name)) === true;
+  const mentions = (root: ts.Node, name: string): boolean =>
+    contains(root, (node) => ts.isIdentifier(node) && node.text === name);
   const { typeParameters = [], parameters } = declaration;
   const isFree = [...typeParameters].some(
     ({ name }) => !parameters.some((parameter) => mentions(parameter, name.text)),

@@ -1,4 +1,4 @@
-import { Node, ts, type PropertyDeclaration } from "ts-morph";
+import { type BinaryExpression, Node, ts, type PropertyDeclaration } from "ts-morph";
 import type { Analysed } from "../../core/declarations.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -30,6 +30,10 @@ export interface Check {
 /** Lists the analysed handlers of roles. */
 export function handlersOf({ analysis }: Check, roles: readonly RoleCode[]): readonly Analysed[] {
   return roles.flatMap(({ role }) => [...(analysis.role(role.node)?.handlers.values() ?? [])]);
+}
+
+export function isClassTest(node: Node): node is BinaryExpression {
+  return Node.isBinaryExpression(node) && node.getOperatorToken().isKind(ts.SyntaxKind.InstanceOfKeyword);
 }
 
 /** Restricts `find` to the code inside some nodes. */

@@ -3,7 +3,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import { analyseProject } from "../read/analyseRoles.ts";
 import { Reporter } from "../reporter.ts";
-import { askAnew, searchAnew } from "../syntax/ask.ts";
+import { askAnew } from "../syntax/ask.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import type { Check, LanguageCheck } from "./check.ts";
 import { findLiveCode } from "./liveCode.ts";
@@ -67,8 +67,7 @@ const validators: readonly LanguageCheck[] = [
  */
 export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const { report, diagnostics } = new Reporter(open.root);
-  const search = open.cache?.search ?? searchAnew;
-  const code = new SearchedCode(search);
+  const code = new SearchedCode(open);
   const roles = roleDeclarations(open.sources).map((role) => roleCode(role, code));
   const units = [...new Set(roles.filter(({ role }) => !role.external).flatMap((role) => role.units))];
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));

@@ -1,8 +1,7 @@
 /** Finds the code around a send that has the form of a tail. */
 import { ts } from "ts-morph";
 import type { Cut } from "../../../model/effect.ts";
-import { hasModifier } from "../../desugar/nodes.ts";
-import { isWrapper } from "../../syntax/references.ts";
+import { hasModifier, userOf } from "../../desugar/nodes.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses } from "../locals.ts";
@@ -74,7 +73,7 @@ function outcomeOf(
     if (trace === executions.root) return "handler";
     const call = trace.callSite && executions.seen.context.nodeOf(trace.callSite);
     if (call === undefined || trace.viaLibrary === true) return undefined;
-    const user = ts.isStatement(call) ? call : userOf(call);
+    const user = ts.isStatement(call) ? call : userOf(call).parent;
     const isUnused = ts.isExpressionStatement(user) || ts.isVoidExpression(user);
     if (isUnused && isAsync && !hasAwait(user)) return "ignored";
     const isAwaitedLast = isUnused && hasAwait(user) && isTail(user);
@@ -83,11 +82,6 @@ function outcomeOf(
     return isPassedOn && caller && !isInTry(user) ? outcomeOf(caller, executions, [...callees, method]) : undefined;
   });
   return new Set(outcomes).size === 1 ? outcomes[0] : undefined;
-}
-
-/** Returns the node that uses the value of an expression, awaited or not. */
-function userOf({ parent }: ts.Node): ts.Node {
-  return isWrapper(parent) || ts.isAwaitExpression(parent) ? userOf(parent) : parent;
 }
 
 /** Lists a node and its descendants outside types and nested functions. */

@@ -97,7 +97,7 @@ function hoistedPath(
   if (!isOnlyRead) return [];
   if (own.some(({ kind }) => kind === "throw" || kind === "effect")) return [];
   const value = seen.valueOf(node);
-  const sends = executions.eventsAt(literalAround(node).parent, "effect");
+  const sends = executions.effectsAt(literalAround(node).parent);
   const isData = value.unserializable === undefined && value.node === undefined && value.mayBeDeep !== true;
   const isFixed = value.primitive || (value.isChangeable !== true && value.state !== undefined);
   const events = [...own, ...sends];

@@ -5,6 +5,8 @@
 import { ts } from "ts-morph";
 import type { Trace } from "../../../core/trace.ts";
 import type { Cut, CutBlocker, Effect } from "../../../model/effect.ts";
+import { distinct } from "../../../model/lists.ts";
+import { isThisOrSuper } from "../../desugar/nodes.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses, scopeOf } from "../locals.ts";
@@ -21,9 +23,7 @@ export function describeCuts(trace: Trace, effects: readonly Effect[], context: 
   const executions = new Executions(trace, new Observations(trace, context));
   const sites = new Set(sends.flatMap(({ stack }) => stack).flatMap((site) => context.nodeOf(site) ?? []));
   const suffixes = [...sites].flatMap((site) => suffixesAround(site, executions));
-  return suffixes
-    .filter((suffix) => suffix === suffixes.find(({ first }) => first === suffix.first))
-    .map((suffix) => describeCut(suffix, executions));
+  return distinct(suffixes, (a, b) => a.first === b.first).map((suffix) => describeCut(suffix, executions));
 }
 
 function describeCut(suffix: BlockSuffix, executions: Executions): Cut {
@@ -64,9 +64,8 @@ function describeCut(suffix: BlockSuffix, executions: Executions): Cut {
 }
 
 function memberAt(node: ts.Node, seen: Observations): Cut["members"] {
-  const { kind, parent } = node;
-  const isSelf = kind === ts.SyntaxKind.ThisKeyword || kind === ts.SyntaxKind.SuperKeyword;
-  if (!isSelf || !isNodeMember(thisBinder(node), seen.context.owner, seen.context.checker)) return [];
+  const { parent } = node;
+  if (!isThisOrSuper(node) || !isNodeMember(thisBinder(node), seen.context.owner, seen.context.checker)) return [];
   return [
     ts.isPropertyAccessExpression(parent)
       ? { name: parent.name.text, span: seen.span(parent) }

@@ -28,10 +28,10 @@ export class Executions {
   }
 
   /** Lists the events that an expression causes itself. */
-  eventsAt(node: ts.Node, kind: TraceEvent["kind"]): readonly TraceEvent[] {
+  effectsAt(node: ts.Node): readonly TraceEvent[] {
     const span = this.seen.span(node);
     return this.root.events.filter(
-      (event) => event.kind === kind && event.stack.slice(-1).some((at) => isSameSpan(at, span)),
+      ({ kind, stack }) => kind === "effect" && stack.slice(-1).some((at) => isSameSpan(at, span)),
     );
   }
 

@@ -1,4 +1,5 @@
 import { lineOf, lineStarts } from "../../../loader/lines.ts";
+import { memoise } from "../../../model/term.ts";
 
 /** The subset of a source file that is needed to compute positions. */
 export interface SourceText {
@@ -6,13 +7,7 @@ export interface SourceText {
 }
 
 /** A compilation creates thousands of spans. */
-const cachedStarts = new WeakMap<SourceText, readonly number[]>();
-
-function startsOf(file: SourceText): readonly number[] {
-  const starts = cachedStarts.get(file) ?? lineStarts(file.text);
-  cachedStarts.set(file, starts);
-  return starts;
-}
+const startsOf = memoise(({ text }: SourceText) => lineStarts(text));
 
 /** Returns the one-based line of an offset. */
 export function lineAt(file: SourceText, offset: number): number {

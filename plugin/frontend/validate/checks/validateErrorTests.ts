@@ -19,7 +19,7 @@ import { holdsPort, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { instanceMethods } from "../../syntax/lineage.ts";
-import type { Check, LanguageCheck } from "../check.ts";
+import { type Check, isClassTest, type LanguageCheck } from "../check.ts";
 
 export const validateErrorTests: LanguageCheck = (check) => {
   for (const test of check.find("tests a class", isClassTest).filter(isClassTest)) {
@@ -38,10 +38,6 @@ export const validateErrorTests: LanguageCheck = (check) => {
     });
   }
 };
-
-function isClassTest(node: Node): node is BinaryExpression {
-  return Node.isBinaryExpression(node) && node.getOperatorToken().isKind(ts.SyntaxKind.InstanceOfKeyword);
-}
 
 function isLostInReply(type: Expression, { open, checker }: Check): boolean {
   const instance = type.getType().getProperty("prototype")?.getTypeAtLocation(type);

@@ -15,7 +15,7 @@ import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { isNodeEmitter } from "../../syntax/emitters.ts";
 import { externalName, printExternal, type ExternalName } from "../../syntax/externalName.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
-import { checkEach, type Check, type LanguageCheck } from "../check.ts";
+import { type Check, checkEach, isClassTest, type LanguageCheck } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { restrictionOn } from "../outsideWorld.ts";
@@ -138,11 +138,7 @@ function isEmitterClass(node: ClassDeclaration): boolean {
 
 function isTestedClass(node: Node): boolean {
   const parent = node.getParent();
-  return (
-    Node.isBinaryExpression(parent) &&
-    parent.getOperatorToken().getKind() === SyntaxKind.InstanceOfKeyword &&
-    parent.getRight() === node
-  );
+  return parent !== undefined && isClassTest(parent) && parent.getRight() === node;
 }
 
 /** Tests for a class of `Intl` that gets a constant locale and, if it formats dates, a time zone. */

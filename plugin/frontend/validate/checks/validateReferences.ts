@@ -5,14 +5,8 @@ import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { spanOf, spanAfter } from "../../syntax/source/spanOf.ts";
+import { EQUALITIES } from "../../types/identityComparison.ts";
 import { checkEach, handlersOf, type Check, type LanguageCheck } from "../check.ts";
-
-const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
-  SyntaxKind.EqualsEqualsEqualsToken,
-  SyntaxKind.ExclamationEqualsEqualsToken,
-  SyntaxKind.EqualsEqualsToken,
-  SyntaxKind.ExclamationEqualsToken,
-]);
 
 /** Methods that look for an element with `===` or SameValueZero. */
 const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndexOf"]);

@@ -15,9 +15,10 @@ import { optionsOf } from "../../read/readIsolated.ts";
 import { requestedChange } from "../../read/requestedChange.ts";
 import type { DecoratedClass } from "../../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber } from "../../types/describeType.ts";
-import type { LanguageCheck } from "../check.ts";
+import { type LanguageCheck, searchIn } from "../check.ts";
 
-export const validateRefresh: LanguageCheck = ({ roles, analysis, open, checker, find, report }) => {
+export const validateRefresh: LanguageCheck = (check) => {
+  const { roles, analysis, open, checker, report } = check;
   const refreshesTimer = (node: Node): boolean =>
     Node.isPropertyAccessExpression(node) &&
     node.getName() === "refresh" &&
@@ -29,8 +30,7 @@ export const validateRefresh: LanguageCheck = ({ roles, analysis, open, checker,
   for (const { role, units } of roles) {
     const [compared] = analysis.role(role.node)?.comparedKeptCollections ?? [];
     if (compared === undefined || !mayBeTracked(open, role)) continue;
-    const isOfRole = (node: Node): boolean => units.some((unit) => node.getAncestors().includes(unit));
-    for (const refresh of find("refreshes a timer", refreshesTimer).filter(isOfRole)) {
+    for (const refresh of searchIn(units, check)("refreshes a timer", refreshesTimer)) {
       report("RVN188", "this timer may keep a Map or a Set that code compares by identity", refresh, {
         label: "after the timer has fired, other handlers receive a view of that collection",
         related: [{ message: "this comparison could miss the collection, or an entry of it", at: compared }],

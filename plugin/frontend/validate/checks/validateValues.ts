@@ -1,7 +1,5 @@
 import {
   Node,
-  SyntaxKind,
-  type BinaryExpression,
   type CallExpression,
   type ClassDeclaration,
   type MethodDeclaration,
@@ -15,7 +13,7 @@ import { decoratorEffectOf } from "../../read/decoratedClasses.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
-import { checkEach, type Check, type LanguageCheck } from "../check.ts";
+import { type Check, checkEach, isClassTest, type LanguageCheck } from "../check.ts";
 import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { classesIn, comesFromSink, isBehaviour, notHoldable, notPlain, type NotPlain } from "../../syntax/plainData.ts";
@@ -50,10 +48,8 @@ export const validateValues: LanguageCheck = (check) => {
 
 /** Lists the classes on the right of `instanceof`, with their base classes. A received instance has lost its class. */
 function testedClasses({ find }: Check): readonly string[] {
-  const isTest = (node: Node): node is BinaryExpression =>
-    Node.isBinaryExpression(node) && node.getOperatorToken().isKind(SyntaxKind.InstanceOfKeyword);
-  return find("tests a class", isTest)
-    .filter(isTest)
+  return find("tests a class", isClassTest)
+    .filter(isClassTest)
     .flatMap((test) => test.getRight().getType().getSymbol()?.getDeclarations().filter(Node.isClassDeclaration) ?? [])
     .flatMap((node) => lineageOf(node).classes.map((owner) => owner.getName() ?? ""));
 }

@@ -101,7 +101,7 @@ const layers = {
   "runtime/parts": ["timers", "async", "membrane", "coordination", "durable"],
   "runtime/parts/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/parts/durable": ["storage", "durability"],
-  "runtime/tcp": ["cluster", "transport", "relay", "process"],
+  "runtime/tcp": ["cluster", "transport", "process", "relay"],
   tools: ["simulator", "cluster", "performance", "verify", "testing", "build", "viz", "cli"],
   "tools/cluster": ["repartition", "data", "load", "process", "deploy", "local"],
   "tools/performance": ["measure", "bench", "optimizer"],

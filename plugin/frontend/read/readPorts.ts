@@ -1,5 +1,5 @@
 /** Derives an external role from the type of each `port<T>(name)`. Only the signatures of `T` are read. */
-import { Node, ts, type CallExpression, type Symbol as MorphSymbol } from "ts-morph";
+import { Node, type ts, type CallExpression, type Symbol as MorphSymbol } from "ts-morph";
 import { isParameterName } from "../../../decorators/markers.ts";
 import type { Schema } from "../../../decorators/schema.ts";
 import type { Handler, Role } from "../../model/protocol.ts";

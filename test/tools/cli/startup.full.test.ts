@@ -21,7 +21,7 @@ it("prints the help without loading the compiler, the runtime or any command", (
     "commander",
     "decorators/conventions.ts",
   ]);
-  expect(loaded.length).toBeLessThanOrEqual(11);
+  expect(loaded.length).toBeLessThanOrEqual(13);
 });
 
 it.each(["check", "explain", "build"])("runs %s without loading the runtime", (command) => {

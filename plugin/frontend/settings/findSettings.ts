@@ -179,11 +179,18 @@ function changesArgument(program: ts.Program, call: ts.CallExpression, passed: O
   const callee = originOf(program, call.expression);
   if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, undefined);
   const isOfAuthor = declarationOf(program, call.expression)?.getSourceFile().isDeclarationFile === false;
-  const [argument = call] = call.arguments;
-  // The check cannot follow a parameter without a type.
-  if (isOfAuthor) return passed.madeBy === undefined && checker.getContextualType(argument) === checker.getAnyType();
+  if (isOfAuthor) return passed.madeBy === undefined && losesType(checker, call);
   const owner = isAccess(call.expression) ? checker.getSymbolAtLocation(call.expression.expression) : undefined;
   return owner === checker.resolveName("Object", undefined, ts.SymbolFlags.Value, false);
+}
+
+/** Tests for a named first argument whose parameter has another type, so that {@link passedOrigin} cannot recognise it. */
+function losesType(checker: ts.TypeChecker, call: ts.CallExpression): boolean {
+  const [argument] = call.arguments;
+  if (argument === undefined || !ts.isIdentifier(argument)) return false;
+  const parameter = checker.getResolvedSignature(call)?.declaration?.parameters[0];
+  const declared = parameter && checker.getTypeAtLocation(parameter).getNonNullableType();
+  return declared !== checker.getTypeAtLocation(argument);
 }
 
 /**

@@ -96,6 +96,11 @@ const REFUSED = [
     'import type D from "decimal.js"; export class Boot { constructor(private of: typeof D) {} run() { this.of.set({}); } }',
   ],
   ["decimal.js", 'import D from "decimal.js"; function tune(of: any) { of.set({}); } tune(D);'],
+  [
+    "decimal.js",
+    'import D from "decimal.js"; function tune(of: { set(to: object): unknown }) { of.set({}); } tune(D);',
+  ],
+  ["decimal.js", 'import D from "decimal.js"; function tune<T extends typeof D>(of: T) { of.set({}); } tune(D);'],
   ["big.js", 'import type Big from "big.js"; export function tune(of: typeof Big) { of.DP = 2; }'],
   ["big.js", 'import Big from "big.js"; Big.DP = 2;'],
   ["big.js", 'import Big from "big.js"; export const places = Big.DP++;'],
@@ -127,6 +132,7 @@ const ACCEPTED = [
   'import { merge } from "lodash"; const options = {}; merge(options, { port: 80 });',
   'import MarkdownIt from "markdown-it"; const own = new MarkdownIt(); own.disable("link");',
   'import D from "decimal.js"; function show(of: typeof D) { console.log(of.max(1)); } show(D);',
+  'import Big from "big.js"; function show(value: any) { console.log(value); } show(Big.DP);',
   'import { configure, Money } from "./shared.ts";',
   'import { verify } from "tokens"; verify("", (error) => console.log(error));',
 ];

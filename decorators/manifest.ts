@@ -31,6 +31,8 @@ export interface BuildManifest extends Manifest {
   readonly parts?: readonly string[] | undefined;
   /** A role may run code of the application beyond the inputs, so the loader must bind every module. */
   readonly runsUnlistedCode?: true;
+  /** The names of the services that run plain on threads. */
+  readonly plain?: readonly string[];
   /** The names of the other files in the folder. */
   readonly outputs: readonly string[];
 }

@@ -74,7 +74,12 @@ export interface NamedSchema {
   readonly optional?: true;
   /** The enum member whose value is the name of this property, as in a `Record<Color, number>`. */
   readonly member?: string;
+  /** Present on a parameter of a service whose argument stays with the application. `schema` is then `number`. */
+  readonly handle?: HandleSchema;
 }
+
+/** The methods of a handle, by what they return. A function is an object whose only method has the empty name. */
+export type HandleSchema = { readonly [method: string]: "void" | "promise" };
 
 /** The recursive types that `reference` schemas name. */
 export type Definitions = { readonly [name: string]: Schema };
@@ -100,6 +105,8 @@ export interface RoleSchema {
   readonly isPort?: true;
   /** The role stands for the application that calls a service, and has no class. */
   readonly isImplicit?: true;
+  /** The service extends `EventEmitter`, and its events go to the application. */
+  readonly emits?: true;
   /** The constructor's parameters, without its rest parameter. */
   readonly parameters: readonly NamedSchema[];
   readonly rest?: NamedSchema;

@@ -1,5 +1,6 @@
 /** Receives from a bundler's plugin what a bundle cannot find on disk. */
 import type { RoleClass } from "../../decorators/binding.ts";
+import type { PlainService } from "../../decorators/plainService.ts";
 import type { RewrittenSystem } from "../system/system.ts";
 
 /**
@@ -8,6 +9,8 @@ import type { RewrittenSystem } from "../system/system.ts";
  */
 export interface BuiltServices extends Omit<RewrittenSystem, "components" | "unfrozenRoles"> {
   readonly hasJournals?: boolean;
+  /** The services that run plain on threads, by name. One that no cluster can run is absent from all other members. */
+  readonly plain?: { readonly [service: string]: PlainService };
 }
 
 export interface AttachedBuild {

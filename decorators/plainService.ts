@@ -1,0 +1,90 @@
+/**
+ * What the proof of a plain service tells the runtime. A plain service runs as written, with one ordinary instance for
+ * each thread; see docs/internals/plain-services.md.
+ *
+ * `Value` stands for something that a module exports. The compiler has its name, and `rewritten/service.ts` imports it.
+ */
+import type { Definitions, NamedSchema } from "./schema.ts";
+
+export interface PlainService<Value = unknown> {
+  readonly role: Value;
+  /** The class has `ahead`, so it is one instance on one thread, and its routes do not matter. */
+  readonly isWhole?: true;
+  /** The fields that are divided by key: Maps, Sets and records that begin empty. A private name has its `#`. */
+  readonly keyed: readonly string[];
+  /** A key comes from `randomUUID`, so each thread may draw only the ids that it owns. */
+  readonly drawsKeys?: true;
+  /** Those of the constructor. */
+  readonly parameters: readonly PlainParameter[];
+  readonly methods: { readonly [name: string]: PlainMethod };
+  readonly definitions: Definitions;
+  /** The names of its ports. */
+  readonly ports: readonly string[];
+  /** The top-level data that the methods can reach. Each thread freezes its copy, and all compare theirs. */
+  readonly constants: readonly TopLevel<Value>[];
+  /** The top-level loggers and metrics. The threads pass their calls to the application's copies. */
+  readonly sinks: readonly PlainSink<Value>[];
+  /** The exported classes whose instances keep their prototypes in a copy: immutable values, and errors. */
+  readonly classes: readonly Value[];
+}
+
+export interface PlainParameter extends NamedSchema {
+  /** Its type mentions an immutable class, for which `schema` describes the fields. */
+  readonly holdsInstances?: true;
+}
+
+export interface PlainMethod {
+  /** Their names are distinct, but need not be the author's. None is a rest parameter. */
+  readonly parameters: readonly PlainParameter[];
+  readonly route: PlainRoute;
+  /**
+   * - `instances`: the type of the result mentions an immutable class.
+   * - `state`: the result is a mutable object of the state itself. Its copy is frozen, because a write to it would be lost.
+   */
+  readonly result?: "instances" | "state";
+}
+
+export type PlainRoute =
+  /** The method uses one key, which the arguments determine. */
+  | { readonly kind: "key"; readonly key: KeyTerm }
+  /** It uses no key, or only one that it draws. The threads take such calls in turn. */
+  | { readonly kind: "any" }
+  /** It is synchronous and changes nothing. One thread runs it on a copy of these fields, in their order of insertion. */
+  | { readonly kind: "gather"; readonly fields: { readonly [field: string]: Gathered } }
+  /**
+   * It is synchronous, changes nothing, and returns an array to which each entry of the field contributes by itself. Each
+   * thread runs it once for each of its entries, and the results are joined in the order of insertion.
+   */
+  | { readonly kind: "concatenate"; readonly field: string }
+  /** It is synchronous, treats each entry by itself, and returns nothing. Each thread runs it on its own entries. */
+  | { readonly kind: "each" };
+
+/** How much of a field a method reads. With `entries`, the values are plain data or instances of immutable classes. */
+export type Gathered = "size" | "keys" | "entries";
+
+/** The name of a parameter with those of some properties, or the parts of a string that a template joins. */
+export type KeyTerm = { readonly path: readonly string[] } | { readonly join: readonly (string | KeyTerm)[] };
+
+/** A variable at the top level of a module. Exactly one of `value` and `beside` is present. */
+export interface TopLevel<Value> {
+  readonly name: string;
+  /** Relative to the project's root, for messages. */
+  readonly file: string;
+  /** The variable, if its module exports it. */
+  readonly value?: Value;
+  /** Otherwise a function, a class or an object that the module declares and exports. */
+  readonly beside?: Value;
+}
+
+export interface PlainSink<Value> extends TopLevel<Value> {
+  /**
+   * Present if the author has not wrapped the object in `sink`. It is then exported, and the service only calls these
+   * methods on it, with data, and drops their results.
+   */
+  readonly methods?: readonly string[];
+  /**
+   * Present with `beside`. The variable is initialised by a call of `sink`, which is this one among those at the top level
+   * of its module, counted from 0. `module` is relative to the folder of the service's module, and has no extension.
+   */
+  readonly site?: { readonly module: string; readonly index: number };
+}

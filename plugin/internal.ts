@@ -12,6 +12,7 @@ export {
   type RoleDescription,
   describeRoles,
 } from "./describe/describeRoles.ts";
+export { printPlainModule } from "./emit/emitPlain.ts";
 export { type Difference, compareEmitted } from "./emit/output/compareEmitted.ts";
 export { replaceFiles } from "./emit/output/replaceFiles.ts";
 export {

@@ -2,6 +2,7 @@ import type { ts } from "ts-morph";
 import type { BuiltSources, ProtocolSchema } from "../../decorators/schema.ts";
 import { classRoles, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
+import { printItems, printJson } from "./text/json.ts";
 import { printInputClasses } from "./inputClasses.ts";
 import { filesOf, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { specifierOf } from "./text/specifiers.ts";
@@ -46,22 +47,4 @@ export function emitSchema(
 function hasObjectMember(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   return Object.entries(value).some(([name, item]) => name in Object.prototype || hasObjectMember(item));
-}
-
-/** Prints JSON with every value on one line if it fits in `width` columns. */
-function printJson(value: unknown, indent: string, width: number): string {
-  if (typeof value !== "object" || value === null) return JSON.stringify(value);
-  const inner = `${indent}  `;
-  const items = printItems(value, inner);
-  const [open, close] = Array.isArray(value) ? (["[", "]"] as const) : (["{", "}"] as const);
-  const line = `${open}${items.join(", ")}${close}`;
-  if (items.length === 0 || (line.length <= width && !line.includes("\n"))) return line;
-  return `${open}\n${inner}${items.join(`,\n${inner}`)}\n${indent}${close}`;
-}
-
-function printItems(value: object, indent: string): readonly string[] {
-  return Object.entries(value).flatMap(([name, item]) => {
-    const label = Array.isArray(value) ? "" : `${JSON.stringify(name)}: `;
-    return item === undefined ? [] : [label + printJson(item, indent, LINE_WIDTH - indent.length - label.length - 1)];
-  });
 }

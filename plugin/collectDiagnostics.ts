@@ -11,7 +11,7 @@ import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import type { PlansRead } from "./frontend/read/readPlans.ts";
 import { requestedChange } from "./frontend/read/requestedChange.ts";
 import { checkSenders, refuseUnknownSenders } from "./frontend/schema/senders.ts";
-import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { isOfLanguage } from "./fixes/checkFix.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
@@ -94,7 +94,7 @@ export function checkRewrite(
 }
 
 function rolesOnlyComputingAhead(open: OpenProject): readonly string[] {
-  return roleDeclarations(open.sources).flatMap((role) => (requestedChange(open, role) === "ahead" ? role.name : []));
+  return analysedRoles(open).flatMap((role) => (requestedChange(open, role) === "ahead" ? role.name : []));
 }
 
 /** Tests whether a diagnostic concerns a component whose request could not be read completely. */

@@ -14,7 +14,7 @@ import { readPlans } from "./frontend/read/readPlans.ts";
 import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
 import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
-import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import { withWrittenPredictors } from "./planner/addFronts.ts";
@@ -30,7 +30,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const pass = timer(options);
   const read = pass("readProtocol", () => readProtocol(open, analysisOptionsOf(options)));
   const language = pass("validateLanguage", () => validateLanguage(open));
-  const requested = pass("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
+  const requested = pass("readPlans", () => readPlans(open, analysedRoles(open)));
   const { plans } = requested;
   const protocol = withWrittenPredictors(dropSinks(read, plans), plans);
   const exploration = options.explore === true ? pass("inferRewrites", () => inferRewrites(protocol)) : [];

@@ -9,7 +9,7 @@ import type { OpenProject } from "../frontend/project/project.ts";
 import { analyseClasses, type Subject } from "../frontend/read/analyseRoles.ts";
 import { handlerMethods } from "../frontend/read/readHandlers.ts";
 import { instanceMethods, lineageOf } from "../frontend/syntax/lineage.ts";
-import { roleDeclarations } from "../frontend/syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../frontend/syntax/riven/roleDeclarations.ts";
 import type { Component, RewrittenRole } from "../model/component.ts";
 import type { Effect, HandlerBody } from "../model/effect.ts";
 import type { Role } from "../model/protocol.ts";
@@ -81,7 +81,7 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
  * that its names keep their meanings, so an analysis would only repeat that of the role.
  */
 function isCopy(node: ClassDeclaration, { role, rewritten }: GeneratedClass, open: OpenProject): boolean {
-  const original = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.node;
+  const original = analysedRoles(open).find(({ name }) => name === role.name)?.node;
   return rewritten.components.length === 1 && original !== undefined && membersOf(node) === membersOf(original);
 }
 

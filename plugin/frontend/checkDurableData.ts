@@ -11,7 +11,7 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import { isError, type Diagnostic } from "../diagnostics/diagnostic.ts";
 import { memberOfField, type Field, type Protocol, type Role } from "../model/protocol.ts";
 import type { OpenProject } from "./project/project.ts";
-import { roleDeclarations } from "./syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "./syntax/riven/roleDeclarations.ts";
 import { findMutablePart, type MutablePart } from "./types/frozenData.ts";
 import { memberSymbol } from "./types/ownClasses.ts";
 import { opaqueCausesIn } from "./warnOfOpaqueRoles.ts";
@@ -47,7 +47,7 @@ export function checkDurableData(
 /** Finds the durable fields of a role whose types do not permit freezing. */
 export function mutableDurableFields(open: OpenProject, role: Role): ReadonlyMap<Field, MutablePart> {
   const mutable = new Map<Field, MutablePart>();
-  const owner = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.node.compilerNode;
+  const owner = analysedRoles(open).find(({ name }) => name === role.name)?.node.compilerNode;
   for (const field of durableMembers(role)) {
     const symbol = owner && memberSymbol(owner, field.name, open.checker);
     const part = symbol === undefined ? { problem: "its type is unknown" } : findMutablePart(symbol, open.checker);

@@ -19,7 +19,7 @@ import { resolveAlias } from "./syntax/declarationOf.ts";
 import { isNodeEmitter } from "./syntax/emitters.ts";
 import { referencedSymbol } from "./syntax/references.ts";
 import { decoratorOf } from "./syntax/riven/decoratorOf.ts";
-import { roleDeclarations, type DecoratedClass } from "./syntax/riven/roleDeclarations.ts";
+import { analysedRoles, type DecoratedClass } from "./syntax/riven/roleDeclarations.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 import { visitTree } from "./syntax/walk.ts";
 import { opaqueCausesIn } from "./warnOfOpaqueRoles.ts";
@@ -79,7 +79,7 @@ export function isolationOffers(open: OpenProject, role: Role): readonly string[
 export function watchAnalysis(open: OpenProject, report: (offer: string) => void): (handler: string) => void {
   let before = effort.steps;
   let stepsOfLarge = 0;
-  const pending = new Set(roleDeclarations(open.sources));
+  const pending = new Set(analysedRoles(open));
   return (handler) => {
     if (effort.steps - before > LARGE_ACTIVATION) stepsOfLarge += effort.steps - before;
     before = effort.steps;
@@ -106,7 +106,7 @@ function coversAny({ span, code }: Candidate, spans: readonly Span[]): boolean {
 
 /** A role with a `@Fifo` handler cannot have isolated entries. */
 function candidatesFor(open: OpenProject, { name, handlers }: Role): readonly Candidate[] {
-  const role = roleDeclarations(open.sources).find((declaration) => declaration.name === name);
+  const role = analysedRoles(open).find((declaration) => declaration.name === name);
   return role === undefined || role.external || handlers.some(isFifo) ? [] : candidatesIn(open, role);
 }
 

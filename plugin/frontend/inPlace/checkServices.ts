@@ -22,7 +22,7 @@ import { handlerMethods } from "../read/readHandlers.ts";
 import { aheadOptionOf } from "../read/readServicePredictors.ts";
 import { requestedChange } from "../read/requestedChange.ts";
 import { Reporter } from "../reporter.ts";
-import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { readApplication, type AheadProject } from "./application.ts";
 import { checkOperands, returnsPromise } from "./checkOperands.ts";
@@ -41,7 +41,7 @@ export interface CheckedService {
 
 /** Checks each service whose only option is `ahead`. */
 export function checkServices(open: OpenProject): readonly CheckedService[] {
-  return roleDeclarations(open.sources).flatMap((role) =>
+  return analysedRoles(open).flatMap((role) =>
     requestedChange(open, role) === "ahead" ? (checkService(open, role) ?? []) : [],
   );
 }

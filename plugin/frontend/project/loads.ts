@@ -8,7 +8,7 @@ import { ts } from "ts-morph";
 import { folderWith } from "../../loader/folderWith.ts";
 import { readPackage, stemOf } from "../../loader/packageOf.ts";
 import { evaluationOrder, loadedBy } from "../desugar/modules.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { modulesLoaded } from "./modulesReached.ts";
 import type { OpenProject } from "./project.ts";
 
@@ -32,7 +32,7 @@ export function packagedModules(open: OpenProject): ReadonlySet<ts.SourceFile> {
   const byName = listLoads(open).filter((load) => !loadsSource(load, options));
   const entries = byName.map(({ file }) => file);
   const packaged = new Set(evaluationOrder(open.program, entries).files);
-  for (const { node, external } of roleDeclarations(open.sources))
+  for (const { node, external } of analysedRoles(open))
     if (!external) packaged.delete(node.getSourceFile().compilerNode);
   return packaged;
 }

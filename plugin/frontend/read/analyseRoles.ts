@@ -27,7 +27,7 @@ import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { parameterNames } from "../types/parameterNames.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf, startOfFile } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
@@ -113,7 +113,7 @@ export function analyseProject(
   const known = analyses.get(open);
   const isTooCoarse = precision === "precise" && known?.hasSummaries === true;
   if (known !== undefined && !isTooCoarse) return known;
-  const servers = roleDeclarations(open.sources).filter(({ external }) => !external);
+  const servers = analysedRoles(open).filter(({ external }) => !external);
   // The proofs of a rewritten role may use what any other role sends, or does to the modules.
   const needsEffects = precision !== "automatic" || servers.some((role) => requestedChange(open, role) === "rewrite");
   const precisionOf = (role: (typeof servers)[number]): Precision => {
@@ -150,7 +150,7 @@ export function reuseAnalysis(original: OpenProject, edited: OpenProject): void 
 }
 
 function isolationIn(open: OpenProject): string {
-  return JSON.stringify(roleDeclarations(open.sources).map((role) => isolatedFields(open, role)));
+  return JSON.stringify(analysedRoles(open).map((role) => isolatedFields(open, role)));
 }
 
 function hasFunctions(plan: OpenProject["plan"]): boolean {
@@ -185,7 +185,7 @@ export function analyseClasses(
   const own = classesOf(open);
   const signatures = readSignatures(open);
   const { describe, definitions, ports } = signatures;
-  const roles = roleDeclarations(open.sources);
+  const roles = analysedRoles(open);
   const externals = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
   const sole = roles.length === externals.size + 1 ? roles.find(({ external }) => !external) : undefined;
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {

@@ -3,7 +3,7 @@ import { modulesLoaded } from "../project/modulesReached.ts";
 import type { OpenProject } from "../project/project.ts";
 import { valueExports } from "../syntax/declarationOf.ts";
 import { isErrorType } from "../syntax/plainData.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 
 /** Maps names to the top-level classes of some files. A name that two classes have is omitted. */
 function classesByName(files: readonly ts.SourceFile[]): ReadonlyMap<string, ts.ClassDeclaration> {
@@ -16,7 +16,7 @@ function classesByName(files: readonly ts.SourceFile[]): ReadonlyMap<string, ts.
 
 /** Lists the classes that the protocol's modules define, except roles. */
 export function classesOf(open: OpenProject): ReadonlyMap<string, ts.ClassDeclaration> {
-  const roles = new Set(roleDeclarations(open.sources).map(({ node }) => node.compilerNode));
+  const roles = new Set(analysedRoles(open).map(({ node }) => node.compilerNode));
   const all = classesByName(modulesLoaded(open));
   return new Map([...all].filter(([, node]) => !roles.has(node)));
 }

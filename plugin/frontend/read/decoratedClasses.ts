@@ -14,7 +14,7 @@ import { resolveAlias } from "../syntax/declarationOf.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { visitTree } from "../syntax/walk.ts";
 
 export type DecoratorEffect = "harmless" | "unknown" | "hiding";
@@ -113,7 +113,7 @@ function isInput({ effect, isError }: ClassifiedClass): boolean {
 
 function classifyClasses(open: OpenProject): readonly ClassifiedClass[] {
   const { checker } = open;
-  const roleClasses = roleDeclarations(open.sources).flatMap(({ node }) => lineageOf(node).classes);
+  const roleClasses = analysedRoles(open).flatMap(({ node }) => lineageOf(node).classes);
   const roles = new Set<ts.Node>(roleClasses.map(({ compilerNode }) => compilerNode));
   const isOfAuthor = (specifier: string): boolean => specifier.split("/")[0] !== RIVEN;
   const classes = [...modulesReached(open, isOfAuthor).keys()]

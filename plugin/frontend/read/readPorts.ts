@@ -9,7 +9,7 @@ import type { OpenProject } from "../project/project.ts";
 import { globalType } from "../syntax/declarationOf.ts";
 import { notPlain } from "../syntax/plainData.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { describeParameters, describeReply } from "../types/payloadType.ts";
 
@@ -26,8 +26,7 @@ export function portDeclarations(open: OpenProject): ReadonlyMap<string, PortDec
   const ports = new Map<string, PortDeclaration>();
   for (const call of findPortCalls(open)) {
     const name = portName(call);
-    if (name === undefined || ports.has(name) || roleDeclarations(open.sources).some((role) => role.name === name))
-      continue;
+    if (name === undefined || ports.has(name) || analysedRoles(open).some((role) => role.name === name)) continue;
     const methods = call
       .getType()
       .getProperties()

@@ -16,7 +16,7 @@ import type { OpenProject } from "../project/project.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { parameterNames } from "../types/parameterNames.ts";
-import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 import { typeText } from "../types/typeText.ts";
 import { analyseProject, rolesOf, type ProjectAnalysis, type ProjectOptions } from "./analyseRoles.ts";
@@ -39,7 +39,7 @@ import { readPureInputs } from "../ahead/readPureInputs.ts";
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
   open.cache?.look(open.program);
-  const declarations = roleDeclarations(open.sources);
+  const declarations = analysedRoles(open);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
   const graph = readCallGraph(open);

@@ -3,7 +3,7 @@ import type { Declarations } from "../../core/declarations.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { isAsk } from "../syntax/riven/asks.ts";
-import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { type TypeDescriber, createTypeDescriber } from "../types/describeType.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { parameterNames } from "../types/parameterNames.ts";
@@ -20,7 +20,7 @@ export function readSignatures(open: OpenProject): Signatures {
   const { program, checker } = open;
   const describer = createTypeDescriber(checker, classesOf(open));
   const { describe } = describer;
-  const roles = roleDeclarations(open.sources);
+  const roles = analysedRoles(open);
   const ports = portDeclarations(open);
 
   /** Caches the answers, because the interpreter asks at every execution of a send. */

@@ -12,7 +12,7 @@ import { durableObjects } from "../read/durableObjects.ts";
 import { injectedTimers } from "../read/injectedClasses.ts";
 import { readProtocol } from "../read/readProtocol.ts";
 import { readSignatures } from "../read/signatures.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { named } from "../types/describeType.ts";
 import { exchangesObjects } from "../types/frozenData.ts";
 import { memberType } from "../types/ownClasses.ts";
@@ -55,7 +55,7 @@ export function deriveSchema(
 ): ProtocolSchema {
   const { checker } = open;
   const { describe, definitions, payloadOf, replyOf } = readSignatures(open);
-  const declarations = new Map(roleDeclarations(open.sources).map((role) => [role.name, role]));
+  const declarations = new Map(analysedRoles(open).map((role) => [role.name, role]));
   const senders = permittedSenders(open, protocol);
 
   const describeParameter = (parameter: ts.Symbol, isRest: boolean): readonly NamedSchema[] => {

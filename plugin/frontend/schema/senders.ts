@@ -17,7 +17,7 @@ import { foreignDecorators } from "../read/foreignDecorators.ts";
 import type { OpenProject } from "../project/project.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { isPeers, isRef, refTargets } from "../syntax/riven/rivenTypes.ts";
-import { roleDeclaration, roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { roleDeclaration, analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { decoratorCode, roleCode } from "../read/roleCode.ts";
 import { SearchedCode } from "../read/searchedCode.ts";
@@ -140,7 +140,7 @@ function findSends(
     );
   if (unknown.length === 0) return { sends: analysed, opaque: [] };
   const code = new SearchedCode(open);
-  const opaque = roleDeclarations(open.sources).flatMap((role): readonly OpaqueSender[] => {
+  const opaque = analysedRoles(open).flatMap((role): readonly OpaqueSender[] => {
     const span = unknown.find((sender) => sender.role === role.name)?.span;
     if (span === undefined) return [];
     const units = [...roleCode(role, code).units, ...decoratorCode(foreignDecorators(role.node), code)];

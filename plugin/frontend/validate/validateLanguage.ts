@@ -4,7 +4,7 @@ import type { OpenProject } from "../project/project.ts";
 import { analyseProject } from "../read/analyseRoles.ts";
 import { Reporter } from "../reporter.ts";
 import { askAnew } from "../syntax/ask.ts";
-import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import type { Check, LanguageCheck } from "./check.ts";
 import { findLiveCode } from "./liveCode.ts";
 import { entriesOf, roleCode } from "../read/roleCode.ts";
@@ -68,7 +68,7 @@ const validators: readonly LanguageCheck[] = [
 export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const { report, diagnostics } = new Reporter(open.root);
   const code = new SearchedCode(open);
-  const roles = roleDeclarations(open.sources).map((role) => roleCode(role, code));
+  const roles = analysedRoles(open).map((role) => roleCode(role, code));
   const units = [...new Set(roles.filter(({ role }) => !role.external).flatMap((role) => role.units))];
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));
   const ask = open.cache?.ask ?? askAnew;
@@ -85,7 +85,7 @@ const OF_LIVE_CODE: ReadonlySet<Diagnostic["code"]> = new Set(["RVN101", "RVN102
 /** Returns the diagnostics about lists of parameters, which need no analysis of the code. */
 export function validateParameterLists(open: OpenProject): readonly Diagnostic[] {
   const { report, diagnostics } = new Reporter(open.root);
-  for (const role of roleDeclarations(open.sources).filter(({ external }) => !external))
+  for (const role of analysedRoles(open).filter(({ external }) => !external))
     checkNamedParameters(role.node, entriesOf(lineageOf(role.node).classes), { report, open });
   return diagnostics;
 }

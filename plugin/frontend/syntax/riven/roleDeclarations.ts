@@ -20,6 +20,14 @@ export function roleDeclarations(sources: readonly SourceFile[]): readonly Decor
   return sources.flatMap((source) => source.getClasses()).flatMap((node) => roleDeclaration(node) ?? []);
 }
 
+/** Lists the roles of a project, without the services that it leaves out. */
+export function analysedRoles(open: {
+  readonly sources: readonly SourceFile[];
+  readonly leftOut?: ReadonlySet<string>;
+}): readonly DecoratedClass[] {
+  return roleDeclarations(open.sources).filter(({ name }) => open.leftOut?.has(name) !== true);
+}
+
 /** Returns the role that a class declares, if any. */
 export function roleDeclaration(node: ClassDeclaration): DecoratedClass | undefined {
   const decorator = decoratorOf(node, "Role") ?? decoratorOf(node, "Service");

@@ -65,6 +65,7 @@ const layers = {
     "settings",
     "propose",
     "schema",
+    "plain",
   ],
   "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter", "initialisation"],
   "plugin/analysis": [

@@ -1,0 +1,29 @@
+/** The result of the proof that a service can run as written; see docs/internals/plain-services.md. */
+import type { PlainService } from "../../decorators/plainService.ts";
+
+/** Something that generated code can import. Exactly one of `path` and `package` is present. */
+export interface ModuleExport {
+  readonly name: string;
+  /** The absolute path of a module of the project. */
+  readonly path?: string;
+  /** An import specifier. */
+  readonly package?: string;
+}
+
+/** `Diagnostic` is a parameter because the diagnostics lie above the model. */
+export type Verdict<Diagnostic> = {
+  /** Results that would be silently wrong. They stand even if the abstract interpreter accepts the service. */
+  readonly errors: readonly Diagnostic[];
+} & (
+  | {
+      readonly kind: "proved";
+      readonly service: PlainService<ModuleExport>;
+      /** The absolute paths of the project's files on which the verdict depends, without the application's. */
+      readonly inputs: readonly string[];
+      /** What `isolated` is taken to cover. */
+      readonly promised: readonly string[];
+    }
+  /** The service uses a feature that only the hosted runtime has. */
+  | { readonly kind: "ineligible"; readonly reason: string }
+  | { readonly kind: "refused"; readonly reason: string; readonly diagnostics: readonly Diagnostic[] }
+);

@@ -1,5 +1,5 @@
 /** The questions about a schema that the compiler and the runtime must answer alike. */
-import type { Schema, ObjectSchema, Definitions } from "./schema.ts";
+import type { Schema, ObjectSchema, Definitions, HandleSchema, RoleSchema } from "./schema.ts";
 
 /**
  * Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process
@@ -21,6 +21,19 @@ export function isOpaqueRecord({ class: name, properties, index }: ObjectSchema)
     index === undefined &&
     properties.length > 0 &&
     properties.every(({ schema }) => isOpaque(schema))
+  );
+}
+
+/** Lists the parameters of a service that receive handles. `member` is a method, or `constructor`. */
+export function handlesOf({
+  parameters,
+  handlers,
+}: RoleSchema): readonly { readonly member: string; readonly name: string; readonly handle: HandleSchema }[] {
+  const lists = Object.entries(handlers).map(
+    ([member, { payload }]) => [member, payload?.kind === "object" ? payload.properties : []] as const,
+  );
+  return [["constructor", parameters] as const, ...lists].flatMap(([member, list]) =>
+    list.flatMap(({ name, handle }) => (handle === undefined ? [] : { member, name, handle })),
   );
 }
 

@@ -20,6 +20,7 @@ import type { RequestedPlan } from "./model/requestedPlan.ts";
 import type { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { checkComputedNaN } from "./rules/computedNaN.ts";
+import { refuseApplicationCalls } from "./rules/applicationCalls.ts";
 import { refuseReordering } from "./rules/messageOrder.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
@@ -89,8 +90,8 @@ export function checkRewrite(
   plans: readonly RequestedPlan[],
   rewrite: Rewrite,
 ): readonly Diagnostic[] {
-  const rejections = refuseSeparatedRejections(protocol, rewrite);
-  return rejections.length > 0 ? rejections : refuseReordering(protocol, plans, rewrite);
+  const refusals = [...refuseSeparatedRejections(protocol, rewrite), ...refuseApplicationCalls(protocol, rewrite)];
+  return refusals.length > 0 ? refusals : refuseReordering(protocol, plans, rewrite);
 }
 
 function rolesOnlyComputingAhead(open: OpenProject): readonly string[] {

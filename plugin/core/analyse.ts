@@ -96,20 +96,34 @@ function remaining({ parameters }: RoleDeclaration, omitted: Omitted | undefined
 }
 
 function hasChoice(role: RoleDeclaration, declarations: Declarations): boolean {
+  if (mayTakeHandles(role)) return true;
   const choices = [undefined, "wrappers", "code", "instances"] as const;
   return new Set(choices.map((omitted) => remaining(role, omitted, declarations))).size > 1;
+}
+
+function mayTakeHandles({ parameters }: RoleDeclaration): boolean {
+  return parameters.some(({ handle }) => handle !== undefined);
+}
+
+/** Handles come last, because they confine a service to threads. */
+function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
+  const { known } = declared;
+  if (known !== undefined) {
+    const { omitted, takesHandles } = known.role;
+    return { role: { ...declared, omitted, takesHandles }, result: known };
+  }
+  const copied = chooseOmitted(create, declared, declarations);
+  if (copied.isOpaque !== true || !mayTakeHandles(declared)) return copied;
+  return chooseOmitted(create, { ...declared, takesHandles: true }, declarations);
 }
 
 /**
  * Analyses a role for all arguments or, if it is then opaque, for those that leave its injected code to the defaults.
  * The compiler cannot see the code that an application passes, but it can follow a default.
  */
-function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
-  const { known } = declared;
-  if (known !== undefined) return { role: { ...declared, omitted: known.role.omitted }, result: known };
+function chooseOmitted(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
   const attempt = (role: RoleDeclaration): Attempt => analyseAlone(create(), role, declarations);
-  const isFollowed = ({ result }: Attempt): boolean =>
-    result !== undefined && [result.role, ...result.role.handlers.values()].every(({ opaque }) => opaque.length === 0);
+  const isFollowed = ({ result, isOpaque }: Attempt): boolean => result !== undefined && isOpaque !== true;
   const differ = (a: Omitted | undefined, b: Omitted): boolean =>
     remaining(declared, a, declarations) !== remaining(declared, b, declarations);
   let best = attempt(differ(undefined, "wrappers") ? { ...declared, omitted: "wrappers" } : declared);
@@ -145,6 +159,8 @@ interface Attempt {
   readonly role: RoleDeclaration;
   /** Undefined if the role changes the modules. */
   readonly result: RoleDeclaration["known"];
+  /** Absent if the role has not been analysed here. */
+  readonly isOpaque?: boolean;
   /** Set for the only role of a program, whose joint analysis would begin by repeating it. */
   readonly execution?: Execution;
 }
@@ -161,6 +177,7 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
+    isOpaque: role === undefined || [role, ...role.handlers.values()].some(({ opaque }) => opaque.length > 0),
     ...(declarations.roles.length === 1 && { execution }),
   };
 }

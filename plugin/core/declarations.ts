@@ -134,7 +134,15 @@ export interface ActivationInput {
 
 export interface AnalysedRole extends Pick<
   Role,
-  "isSummary" | "isSkipped" | "isolated" | "observesRestart" | "mayDiffer" | "keyProperties" | "omitted" | "opaque"
+  | "isSummary"
+  | "isSkipped"
+  | "isolated"
+  | "observesRestart"
+  | "mayDiffer"
+  | "keyProperties"
+  | "omitted"
+  | "takesHandles"
+  | "opaque"
 > {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
   readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying">>;

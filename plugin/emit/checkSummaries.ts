@@ -47,8 +47,8 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const methods = [...handlerMethods({ node, external: false }, open.root), ...forwards];
     const state = role.fields.filter(({ is }) => is.kind === "state").map(({ name }) => name);
     const precision = role.isSummary ? "summary" : "precise";
-    const { omitted } = role;
-    const assumptions = { omitted, isolated: role.isolated?.fields };
+    const { omitted, emits, takesHandles } = role;
+    const assumptions = { omitted, emits, takesHandles, isolated: role.isolated?.fields };
     return [
       { name: output.name, node, methods, state, variants: component.handlers, precision, ...assumptions, generated },
     ];

@@ -5,6 +5,7 @@
 import { ts } from "ts-morph";
 import { SCHEDULERS } from "../../decorators/ambient.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
+import { handlesOf } from "../../decorators/schemaTests.ts";
 import type { PartName } from "../link/entries.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { isStored, type Protocol, type Role } from "../model/protocol.ts";
@@ -21,7 +22,10 @@ export function listParts(
   const servers = protocol.roles.filter(({ external }) => !external);
   if (rewrite.roles.length === 0 || schema === undefined) return undefined;
   const components = rewrite.roles.flatMap((role) => role.components);
-  const hasPromises = protocol.roles.some(({ isPort }) => isPort) || [...sources.modules].some(mayReachScheduler);
+  const asksApplication = Object.values(schema.roles).some(
+    (role) => role.isPort ?? handlesOf(role).some(({ handle }) => Object.values(handle).includes("promise")),
+  );
+  const hasPromises = asksApplication || [...sources.modules].some(mayReachScheduler);
   const mayContinue = (role: Role): boolean =>
     runsUnseenCode(role, schema) ||
     components.some((component) => component.role === role.name && continuesIn(role, component) !== false);

@@ -128,6 +128,8 @@ export interface Column {
   readonly type: string;
   /** True if the type can be a routing key: a string, number, bigint, boolean, or a union of those. */
   readonly keyable: boolean;
+  /** The argument of a service stays with the application. */
+  readonly isHandle?: true;
   /**
    * The primitive type of the value when it is present. Enums and branded types count as strings or numbers. Absent if
    * unknown.
@@ -247,6 +249,10 @@ export interface Role {
   readonly hasForeignFields?: true;
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
   readonly omitted?: Omitted;
+  /** The service extends `EventEmitter`, and its events go to the application. */
+  readonly emits?: true;
+  /** The arguments of the service's constructor are handles, where their types allow it. */
+  readonly takesHandles?: true;
   /**
    * The key properties that the analysis has assumed for given or restored entries, by field. A rewritten system checks
    * them.

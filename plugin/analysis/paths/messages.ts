@@ -168,7 +168,10 @@ export function outputsOf(protocol: Protocol, target: ReceivingCode): readonly O
   const sends = sendsIn(handler)
     .filter(({ id }) => id >= firstEffectOf(target))
     .flatMap((send) =>
-      rolesNamed(send.roles).map((receiver): OutgoingMessage => ({ kind: "send", handler, receiver, send })),
+      rolesNamed(send.roles)
+        // rules/applicationCalls.ts keeps the order of events, which only those of one key have.
+        .filter(({ isImplicit }) => isImplicit !== true)
+        .map((receiver): OutgoingMessage => ({ kind: "send", handler, receiver, send })),
     );
   const reachable = isOpaque(protocol, handler) ? reachableRoles(protocol, handler) : [];
   const askers = isAsked(handler) ? rolesNamed(sendersOf(protocol, { handler })) : [];

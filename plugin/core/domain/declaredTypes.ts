@@ -11,7 +11,7 @@
  *
  * With `n: unknown`, the same handler is refused, because `clear` may run.
  */
-import type { Definitions, NamedSchema, Schema } from "../../../decorators/schema.ts";
+import type { Definitions, HandleSchema, NamedSchema, Schema } from "../../../decorators/schema.ts";
 import { alternativesOf, isOpaqueRecord, isTimerSchema } from "../../../decorators/schemaTests.ts";
 import type { Span } from "../../model/span.ts";
 import { assumeClosed, REST, setTypedArrayClass, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
@@ -129,6 +129,18 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
     default:
       return primitive(bitsOfSchema(schema));
   }
+}
+
+/** Returns the values of a handle. It is frozen and no copy, so one object stands for all that have these methods. */
+export function handleType(heap: Heap, methods: HandleSchema): Type {
+  if (methods[""] !== undefined) return pointerTo(applicationFunction(heap, "", methods[""]));
+  const describe = (object: HeapObject): unknown => (object.handle = { kind: "application", methods });
+  return pointerTo(heap.object(`application ${JSON.stringify(methods)}`, "handle", "library", describe));
+}
+
+export function applicationFunction(heap: Heap, method: string, result: HandleSchema[string] | "event"): HeapObject {
+  const describe = (object: HeapObject): unknown => (object.callee = { kind: "application", method, result });
+  return heap.object(`application ${result} ${method}`, "function", "library", describe);
 }
 
 /** Gives a new heap object the flags and the members of its declared type. */
@@ -284,9 +296,16 @@ function membersOf(
   declaration: Declaration,
   typeOf: (schema: Schema, declaration: Declaration, name: Member) => Type,
 ): readonly { readonly name: Member; readonly type: Type }[] {
-  const member = (name: Member, inner: Schema, optional = false): { name: Member; type: Type } => {
+  const member = (
+    name: Member,
+    inner: Schema,
+    optional = false,
+    handle?: HandleSchema,
+  ): { name: Member; type: Type } => {
     const isSingle = declaration.isSingle === true && typeof name === "string";
-    const type = typeOf(inner, { ...within(declaration, String(name)), isSingle }, name);
+    const type = handle
+      ? handleType(declaration.heap, handle)
+      : typeOf(inner, { ...within(declaration, String(name)), isSingle }, name);
     // Validation takes a missing property for one that is undefined.
     const isProperty = schema.kind === "object" && typeof name === "string";
     const mayLack = optional || (isProperty && (type.bits & types.UNDEFINED) !== 0);
@@ -310,7 +329,7 @@ function membersOf(
     }
     case "object":
       return [
-        ...schema.properties.map(({ name, schema: inner, optional }) => member(name, inner, optional)),
+        ...schema.properties.map(({ name, schema: inner, optional, handle }) => member(name, inner, optional, handle)),
         ...(schema.index === undefined ? [] : [member(undefined, schema.index.value)]),
       ];
     default:

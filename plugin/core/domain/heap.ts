@@ -363,6 +363,11 @@ export function isSender({ handle }: HeapObject): boolean {
   return handle?.kind === "sender" && handle.isKept !== true;
 }
 
+/** Tests for an object or a function that a service has received, and that stays with the application. */
+export function isOfApplication({ handle, callee }: HeapObject): boolean {
+  return (handle ?? callee)?.kind === "application";
+}
+
 export function isNode({ handle }: HeapObject): boolean {
   return handle?.kind === "member" || handle?.kind === "only" || handle?.kind === "sender";
 }

@@ -11,6 +11,7 @@
  * Types and heap objects are declared here too, because the three are mutually recursive: a value has a type, a type
  * points to heap objects, and a function among those has captured values. `types.ts` and `heap.ts` operate on them.
  */
+import type { HandleSchema } from "../../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { ModuleMember } from "../../model/operator.ts";
 import type { Span } from "../../model/span.ts";
@@ -258,6 +259,8 @@ export type Handle =
   /** `isKept` is set for the sender of any activation, as opposed to that of the running one. */
   | { readonly kind: "sender"; readonly roles: readonly string[]; readonly isKept?: true }
   | { readonly kind: "self" | "journal" | "timers" }
+  /** An object of the application, which a service has received. */
+  | { readonly kind: "application"; readonly methods: HandleSchema }
   | { readonly kind: "timer"; readonly name: string; readonly of: HeapObject };
 
 /** The behaviour of a function object when it is called. */
@@ -275,7 +278,9 @@ export type Callee =
   | { readonly kind: "resolver"; readonly target: HeapObject; readonly rejects: boolean }
   /** A closure that a handler has stored; see `storedFunctions.ts`. */
   | { readonly kind: "stored"; readonly cell: HeapObject }
-  | { readonly kind: "send"; readonly message: string };
+  | { readonly kind: "send"; readonly message: string }
+  /** The `emit` of a service, or a function or a method that stays with the application. */
+  | { readonly kind: "application"; readonly method: string; readonly result: HandleSchema[string] | "event" };
 
 /** `reported` is set if a handler is already opaque for this reason. */
 export interface Escape extends OpaqueConstruct {

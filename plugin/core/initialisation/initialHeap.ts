@@ -17,7 +17,7 @@ import { isOfKind, operatorId, type Operator } from "../../model/operator.ts";
 import { isSameReason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything, type Term } from "../../model/term.ts";
-import { declaredType } from "../domain/declaredTypes.ts";
+import { declaredType, handleType } from "../domain/declaredTypes.ts";
 import { isContainerKind, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { NULLISH, pointerTo, primitive, UNDEFINED, union, type Type } from "../domain/types.ts";
 import {
@@ -178,6 +178,8 @@ export interface Construction {
   readonly slot: Slot;
   readonly parameters: readonly NamedSchema[];
   readonly hasRest: boolean;
+  /** The parameters that have `handle` receive one. Otherwise they receive what their `schema` describes. */
+  readonly takesHandles?: true | undefined;
   readonly fields: readonly string[];
   /** The fields and the properties of helpers that count as state even if no handler of this class writes them. */
   readonly state?: readonly string[];
@@ -210,8 +212,8 @@ export function constructRole(
     const own = new Activation(world, instance, "constructor", "new", span);
     // Each pass must allocate at the same sites, or the heap would never stop growing.
     own.instruction = role;
-    const listed = role.parameters.map(({ name, schema, optional }) => {
-      const type = declaredType(schema, {
+    const listed = role.parameters.map(({ name, schema, optional, handle }) => {
+      const declaration = {
         heap,
         definitions,
         key: `${instance.key} argument ${name}`,
@@ -220,7 +222,8 @@ export function constructRole(
         span,
         prototypeOf,
         isSingle: true,
-      });
+      } as const;
+      const type = role.takesHandles && handle ? handleType(heap, handle) : declaredType(schema, declaration);
       return own.data(
         terms.pure({ kind: "constructorArgument", name }, []),
         optional === true ? union(type, primitive(UNDEFINED)) : type,

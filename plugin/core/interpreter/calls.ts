@@ -26,6 +26,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { operandTerm, peek } from "../memory/observe.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { inspect, useEscaped } from "../memory/state.ts";
+import { callApplication } from "../operations/applicationCalls.ts";
 import { allArguments, argumentAt, restFrom, type Given, ANY_USE, type ResultUse } from "../operations/arguments.ts";
 import { callLibrary, createError } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
@@ -117,6 +118,8 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
     switch (callee.kind) {
       case "send":
         return send(run, callee.message, self, args);
+      case "application":
+        return callApplication(run, callee, peek(run, called), args);
       case "resolver":
         return called.kind === "data" ? callResolver(run, callee, called, argumentAt(run, args, 0)) : run.never;
       case "stored":

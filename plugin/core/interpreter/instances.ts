@@ -17,7 +17,14 @@
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf, chainOf } from "../domain/classes.ts";
-import { isWritten, mayBeConstant, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
+import {
+  isOfApplication,
+  isWritten,
+  mayBeConstant,
+  reachable,
+  type HeapObject,
+  type ObjectKind,
+} from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
 import { isUnnamedField, LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
@@ -49,6 +56,16 @@ export function unstorableIn(instance: Instance, field: string): string | undefi
     .filter((object) => !isKept(object))
     .map(unencodable)
     .find((what) => what !== undefined);
+}
+
+/** Finds the durable fields that may hold a handle, which would mean nothing after a restart. */
+export function durableHandles(instance: Instance, durable: readonly string[], span: Span): readonly OpaqueConstruct[] {
+  return durable
+    .filter((field) => heldBy(instance, field).some(isOfApplication))
+    .map((field) => ({
+      why: { what: `a handle in the durable field \`${field}\``, fix: "keep it in a field without `@Durable()`" },
+      span,
+    }));
 }
 
 /** @param initial The objects that each field held when the constructor returned. */

@@ -10,6 +10,7 @@
  * so the models avoid counters. They leave the check that a callback is a function to their rows.
  */
 import { COLLECTION_HELPERS, COLLECTION_MODELS } from "./collectionModels.ts";
+import { EMITTER_HELPERS, EMITTER_MODELS } from "./emitterModel.ts";
 import { INTL_HELPERS, INTL_MODELS } from "./intlLibrary.ts";
 
 /** Returns the members that visit the elements of an array or of bytes. */
@@ -88,8 +89,8 @@ declare function $onceAdd(key: unknown): void;
 declare function $refuse(what: string, fix: string, value: unknown): void;
 declare function $weakSet(): WeakSet<object>;
 declare function $weakUse(set: unknown, member: unknown): boolean;
-${COLLECTION_HELPERS}${INTL_HELPERS}
-const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")}${COLLECTION_MODELS}${INTL_MODELS}
+${COLLECTION_HELPERS}${INTL_HELPERS}${EMITTER_HELPERS}
+const models = {${visitors("Array.prototype")}${visitors("Uint8Array.prototype")}${COLLECTION_MODELS}${INTL_MODELS}${EMITTER_MODELS}
   "Array.prototype.map"(this: unknown[], f: Function, thisArg: unknown) {
     const out: unknown[] = [];
     const it = $elements(this);

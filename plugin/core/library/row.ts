@@ -249,6 +249,8 @@ export type Intrinsic =
   | ("decorate" | "metadata")
   /** `$refuse(what, fix, value)` makes a call opaque that its model does not describe. The value escapes. */
   | "refuse"
+  /** `$emitOf(service)` returns its `emit`. */
+  | "emitOf"
   /**
    * `$requireSet(value)` and `$requireIterable(value)` throw for a primitive. They are opaque for an object that is no
    * map or set, or is not iterable, because the engine would call its methods.

@@ -14,6 +14,7 @@ import { isBuiltin } from "node:module";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { COLLECTION_ROWS, ITERATOR_HELPERS } from "./collectionModels.ts";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
+import { EMITTER_ROWS } from "./emitterModel.ts";
 import { INTL_ROWS } from "./intlLibrary.ts";
 import { NEST_ROWS } from "./nestRows.ts";
 import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
@@ -154,6 +155,7 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...REARRANGING,
   ...MODELLED,
   ...COLLECTION_ROWS,
+  ...EMITTER_ROWS,
   ...INTL_ROWS,
   ...CONTINUATION_ROWS,
   ...NODE_ROWS,

@@ -201,7 +201,10 @@ export interface Instance {
   helpers?: Map<string, readonly HeapObject[]>;
   /** The objects that the constructor has left behind. */
   initial?: ReadonlySet<HeapObject>;
-  /** Set if the constructor has given unanalysed code the means to send, to arm a timer or to append to a journal. */
+  /**
+   * Set if the constructor calls the application, or has given unanalysed code the means to send, to arm a timer or to
+   * append to a journal.
+   */
   leaked?: OpaqueConstruct;
   /** The functions that the constructor and its timers run. */
   constructing?: Set<Span>;

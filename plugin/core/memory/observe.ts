@@ -26,6 +26,7 @@ import {
   isComputed,
   isNested,
   isNode,
+  isOfApplication,
   isRepeated,
   isValueLike,
   reachable,
@@ -395,6 +396,7 @@ const DESCRIPTIONS: { readonly [kind in HeapObject["kind"]]?: string } = {
 /** Names an object on which the codec throws. */
 export function unencodable(object: LocalObject | HeapObject): string | undefined {
   const heapObject = "site" in object ? object.site : object;
+  if (isOfApplication(heapObject)) return "a handle";
   if (object.kind === "handle") return isNode(heapObject) ? "a reference to a node" : "a part of the runtime";
   if (object.kind === "bytes" || (object.kind === "instance" && object.prototype === "Date")) return undefined;
   const isPlain =

@@ -256,7 +256,9 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   const isReceived = value.location === undefined && value.objects.some(({ origin }) => origin === "message");
   if (path !== undefined && isReceived && [...reachable(value.objects)].some((part) => isWritten(part)))
     run.record({ kind: "pathLost", location: locationAt(run, path), objects: value.objects });
-  const isRefused = (object: HeapObject): boolean => object.kind === "handle" && (isLogged || !isFixedHandle(object));
+  // `durableHandles` finds a handle of the application in durable state.
+  const isRefused = (object: HeapObject): boolean =>
+    object.kind === "handle" && object.handle?.kind !== "application" && (isLogged || !isFixedHandle(object));
   if (run.phase === "handler" && path !== undefined && value.objects.some(isRefused)) {
     return run.giveUp({
       what: "a `Ref`, a timer or a journal in the state",

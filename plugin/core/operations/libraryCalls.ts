@@ -45,6 +45,7 @@ import {
   unanalysed,
 } from "./operators.ts";
 import { has, holes, isError, kindOf, load, mayHaveStack, moveElements } from "./properties.ts";
+import { emitOf } from "./applicationCalls.ts";
 import { define } from "./assignments.ts";
 import { isPrototype, setPrototype, shadowsErrorProperty } from "./prototypes.ts";
 import { callInput, callPure } from "./pureCalls.ts";
@@ -185,6 +186,8 @@ function callPrimitive(
       return likeTyped(run, arg(0), arg(1));
     case "printed":
       return printOperand(run, arg(0));
+    case "emitOf":
+      return emitOf(run, arg(0));
     case "refuse":
       return unanalysed(run, { what: textOf(run, arg(0)), fix: textOf(run, arg(1)) }, [arg(2)]);
     case "requireSet":

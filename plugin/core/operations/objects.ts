@@ -11,8 +11,10 @@
  *     @On() put(m: { n: number }) { this.total = new WeakMap([[m, 1]]).get(m) ?? 0; }
  */
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
+import { lookUp } from "../../model/lookUp.ts";
 import { operatorId, propertyOperator, type Operator } from "../../model/operator.ts";
 import type { Term } from "../../model/term.ts";
+import { applicationFunction } from "../domain/declaredTypes.ts";
 import {
   defaultPrototype,
   hasMember,
@@ -251,6 +253,12 @@ export function handleMember(
       if (!roles.every((role) => run.world.hasMember(role, name)))
         return run.giveUp(`\`${name}\` on a \`Ref\` whose role may lack it`);
       return functionObject(run, { kind: "sendMethod", message: name }, { kind: "send", message: name });
+    }
+    case "application": {
+      const result = lookUp(handle.methods, name);
+      if (result === undefined) return run.giveUp(`\`${name}\` on a handle whose parameter does not declare it`);
+      const method = applicationFunction(run.heap, name, result);
+      return run.data(terms.opaque("a method of a handle", [term]), pointerTo(method));
     }
     case "self":
       return name === "id" ? text(terms.named("self")) : libraryMember(run, "Object", name);

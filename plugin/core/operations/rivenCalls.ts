@@ -15,7 +15,15 @@ import type { Operator } from "../../model/operator.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { isComputed, isNested, isRepeated, isSender, reachable, type HeapObject } from "../domain/heap.ts";
+import {
+  isComputed,
+  isNested,
+  isOfApplication,
+  isRepeated,
+  isSender,
+  reachable,
+  type HeapObject,
+} from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
 import {
   bitsOf,
@@ -63,15 +71,21 @@ export function send(run: Activation, message: string, receiver: Value, args: Gi
     run.perform({ kind: "send", ...target, message, ordinal: 0, payload, ...(!isProven && { unproven: true }) });
     const replies = target.roles.map((role) => run.world.replyOf(role, message, run.span));
     if (replies.every((reply) => reply === undefined)) return run.undefined;
-    suspend(run);
-    const result = promise(
+    const result = awaitReply(
       run,
       replies.reduce<Type>((all, reply) => union(all, reply ?? NOTHING), NOTHING),
     );
-    for (const pending of result.objects) run.heap.addKeys(pending, run.world.rejections());
-    run.loopWatch?.requests.add(result.term);
     return replies.includes(undefined) ? run.anyOf([result, run.undefined], []) : result;
   });
+}
+
+/** Returns the promise of a request. */
+export function awaitReply(run: Activation, reply: Type): Data {
+  suspend(run);
+  const result = promise(run, reply);
+  for (const pending of result.objects) run.heap.addKeys(pending, run.world.rejections());
+  run.loopWatch?.requests.add(result.term);
+  return result;
 }
 
 /** Lists the roles of the nodes that an object may refer to. */
@@ -133,6 +147,8 @@ export function encoded(run: Activation, value: Value): Term {
     const what = isGetter ? "a getter, which the codec would run" : "an instance with a function in a property";
     return unanalysed(run, `a message, a reply or a journal entry that may contain ${what}`, [value]).term;
   }
+  if ([...contents.objects].some(isOfApplication))
+    return unanalysed(run, "a message, a reply or a journal entry that may contain a handle", [value]).term;
   for (const object of contents.objects)
     if (object.origin === "module") (run.instance.sentConstants ??= new Set()).add(object);
   const failure = encodingFailure(contents);

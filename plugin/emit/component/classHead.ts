@@ -39,13 +39,13 @@ export function editHead(
   const modifiers = ts.getModifiers(node) ?? [];
   const has = (wanted: ts.SyntaxKind): readonly ts.Node[] => modifiers.filter(({ kind }) => kind === wanted);
   const exported = has(ts.SyntaxKind.ExportKeyword);
-  const [kept] = keepsBase ? (node.heritageClauses ?? []) : [];
+  const [kept] = keepsBase || role.emits === true ? (node.heritageClauses ?? []) : [];
   const removed = [
     ...(isRole ? role.decorators.map((span) => sources.rangeAt(span)) : exported.map(rangeOf)),
     ...has(ts.SyntaxKind.DefaultKeyword).map(rangeOf),
     ...(node.heritageClauses ?? []).filter((clause) => clause !== kept).map(rangeOf),
   ].map(removeWithSpace);
-  const base = kept?.types[0]?.expression;
+  const base = keepsBase ? kept?.types[0]?.expression : undefined;
   const merged = interfacesOf(node, sources.checker);
   const remaining = [
     ...subtract(range, [...removed, ...[node.name, base].flatMap((part) => (part ? rangeOf(part) : []))]),

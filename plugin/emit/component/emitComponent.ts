@@ -92,14 +92,16 @@ export function emitComponent(input: ComponentToEmit): EmittedComponent {
     ...members.flatMap(({ remaining }) => usesIn(remaining, sources)),
     ...methods.flatMap(({ uses }) => uses),
   ];
-  // Base classes from which the component needs nothing are omitted, unless a constructor calls `super`.
-  const first = members.some(({ node }) => ts.isConstructorDeclaration(node))
-    ? 0
-    : selected.classes.findIndex(
-        (owner, i) =>
-          codeIn(owner, code).length + interfacesOf(owner, sources.checker).length > 0 ||
-          needsBase(codeIn(selected.classes[i + 1], code)),
-      );
+  // Base classes from which the component needs nothing are omitted, unless a constructor calls `super` or the
+  // last one is `EventEmitter`.
+  const first =
+    role.emits === true || members.some(({ node }) => ts.isConstructorDeclaration(node))
+      ? 0
+      : selected.classes.findIndex(
+          (owner, i) =>
+            codeIn(owner, code).length + interfacesOf(owner, sources.checker).length > 0 ||
+            needsBase(codeIn(selected.classes[i + 1], code)),
+        );
   const heads = selected.classes
     .slice(first)
     .map((node, i) => editHead(node, i > 0, bodyUses, input, neighbours.length > 0));

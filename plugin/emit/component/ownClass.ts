@@ -22,7 +22,7 @@ import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
 export function assertKnownBases({ role, selected: { classes }, sources }: MemberContext): void {
   for (const [i, owner] of classes.entries()) {
     const base = baseOf(owner);
-    if (base === undefined || (i > 0 && declarationOf(base, sources) === classes[i - 1])) continue;
+    if (base === undefined || (i === 0 ? role.emits : declarationOf(base, sources) === classes[i - 1])) continue;
     throw new EmissionError(`cannot copy the base class of \`${role.name}\``, sources.spanOf(base), {
       label: "the type of this expression does not determine its class",
       help: "extend a class by its name.",

@@ -49,7 +49,10 @@ export function selectCode(
   identities: Identities | undefined,
 ): SelectedCode {
   const { primitives = [], failing = [] } = identities ?? {};
-  const classes = lineage(sources.classOf(role), sources.checker).toReversed();
+  // A component imports the `EventEmitter` that its service extends.
+  const classes = lineage(sources.classOf(role), sources.checker)
+    .filter((owner) => role.emits !== true || !owner.getSourceFile().isDeclarationFile)
+    .toReversed();
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
   const mentionsOf = (member: MemberNode): readonly Mention[] => [

@@ -94,9 +94,8 @@ function memberKey({ unit }: Builder, name: ts.PrivateIdentifier): string {
   const member = privateMember(name);
   const owner =
     member !== undefined && ts.isPropertyDeclaration(member) && !isStatic(member) ? member.parent : undefined;
-  return owner !== undefined && unit.roles.includes(owner) && baseOf(owner) === undefined
-    ? name.text
-    : privateKey(name);
+  if (owner === undefined || !unit.roles.includes(owner)) return privateKey(name);
+  return baseOf(owner) === undefined || unit.emitters.includes(owner) ? name.text : privateKey(name);
 }
 
 /** Evaluates the name of a property in a literal, class or pattern. */

@@ -22,6 +22,7 @@ export interface Unit {
   readonly bindings: Bindings;
   readonly mentions: Mentions;
   readonly roles: readonly ts.Node[];
+  readonly emitters: readonly ts.Node[];
   readonly span: (node: ts.Node) => Span;
   readonly expression: (b: Builder, node: ts.Expression) => Temp;
   readonly defineClass: (b: Builder, node: ts.ClassLikeDeclaration) => Temp;

@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import type { Reason } from "../../model/reason.ts";
 import type { IrFunction, Slot, Temp } from "../../core/ir/ir.ts";
+import { EMITTER } from "../../core/library/emitterModel.ts";
 import { Builder, RETURN, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
 import { applyDecorators, hasLegacyDecorators } from "./decorators.ts";
@@ -28,7 +29,9 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
   b.declare(node, inner);
   for (const slot of keySlots(b, members)) b.declare(node, slot);
   const heritage = baseOf(node);
-  const base = heritage && b.value(heritage);
+  const isEmitter = b.unit.emitters.includes(node);
+  const base =
+    heritage && (isEmitter ? b.callLibrary(heritage, EMITTER, b.constant(heritage, undefined)) : b.value(heritage));
   if (base !== undefined) {
     b.declare(node, parent);
     b.initialize(node, parent, base);

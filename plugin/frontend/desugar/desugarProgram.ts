@@ -40,17 +40,19 @@ export interface Desugared extends IrProgram {
  *
  * @param root The absolute path of the project, to which the files of spans are relative.
  * @param roles The classes of the roles and components.
+ * @param emitters The classes through which services with events extend `EventEmitter`. They get its model as a base.
  */
 export function desugarProgram(
   program: ts.Program,
   entries: readonly ts.SourceFile[],
   root: string,
   roles: readonly ts.Node[] = [],
+  emitters: readonly ts.Node[] = [],
 ): Desugared {
   const pathOf = memoise((file: ts.SourceFile) => relativePath(root, file.fileName));
   const bindings = new Bindings(program, pathOf, false);
   const nodes = new Map<Span, ts.Node>();
-  const unit = createUnit(bindings, nodes, roles);
+  const unit = createUnit(bindings, nodes, roles, emitters);
   const { files, cyclic } = evaluationOrder(program, entries);
   const linked = cyclic ? files : [];
   const module = memoise((file: ts.SourceFile) =>
@@ -93,9 +95,15 @@ function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Built): IrFu
   };
 }
 
-function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>, roles: readonly ts.Node[] = []): Unit {
+function createUnit(
+  bindings: Bindings,
+  nodes: Map<Span, ts.Node>,
+  roles: readonly ts.Node[] = [],
+  emitters: readonly ts.Node[] = [],
+): Unit {
   const unit: Unit = {
     roles,
+    emitters,
     bindings,
     mentions: new Mentions(bindings),
     expression,

@@ -32,13 +32,15 @@ import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf, startOfFile } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
 import { named } from "../types/describeType.ts";
+import { handleOf } from "../types/handleOf.ts";
 import { classifyResult, holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { describeKeyInput } from "./keyInput.ts";
 import { comparesData } from "./comparesData.ts";
 import { durableObjects } from "./durableObjects.ts";
 import { findForeignFields } from "./foreignState.ts";
-import { requestedChange } from "./requestedChange.ts";
+import { emitterSubclassOf, hasEvents } from "./readEvents.ts";
+import { isPartitionedService, requestedChange } from "./requestedChange.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { entryClasses, isolatedFields } from "./readIsolated.ts";
 import { durableFields, fieldDeclarations, timerNames } from "./readFields.ts";
@@ -64,6 +66,10 @@ export interface Subject {
   readonly precision?: Precision;
   /** For a generated component, the arguments that its role's analysis has assumed to be omitted. */
   readonly omitted?: Omitted | undefined;
+  /** For a generated component, its role's `takesHandles`. The analysis decides it for a partitioned service. */
+  readonly takesHandles?: true | "if needed" | undefined;
+  /** See `Role.emits`. */
+  readonly emits?: boolean | undefined;
   /** The fields whose entries are isolated. @defaultValue none */
   readonly isolated?: readonly string[] | undefined;
 }
@@ -131,6 +137,8 @@ export function analyseProject(
     methods: handlerMethods(declaration, open.root),
     isolated: isolatedFields(open, declaration),
     precision: precisionOf(declaration),
+    emits: hasEvents(open, declaration),
+    ...(isPartitionedService(open, declaration) && { takesHandles: "if needed" }),
   }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
   analyses.set(open, precision === "precise" ? { ...analysis, hasSummaries: false } : analysis);
@@ -181,6 +189,7 @@ export function analyseClasses(
     [...new Set(files.map((file) => file.compilerNode))],
     root,
     subjects.map(({ node }) => node.compilerNode),
+    subjects.flatMap(({ node, emits }) => (emits === true ? (emitterSubclassOf(node)?.compilerNode ?? []) : [])),
   );
   const own = classesOf(open);
   const signatures = readSignatures(open);
@@ -230,7 +239,17 @@ export function analyseClasses(
   }
 
   function declareRole(subject: Subject): RoleDeclaration {
-    const { name, node, methods, state, variants, precision = "precise", omitted, isolated = [] } = subject;
+    const {
+      name,
+      node,
+      methods,
+      state,
+      variants,
+      precision = "precise",
+      omitted,
+      takesHandles,
+      isolated = [],
+    } = subject;
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const [signature] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     // The runtime validates the arguments against one signature, which says nothing about the other overloads.
@@ -253,9 +272,15 @@ export function analyseClasses(
       ...(isolated.length > 0 && { isolated: { fields: isolated, classes } }),
       slot: desugared.classSlot(node.compilerNode),
       span: spanOf(node.getNameNode() ?? node, root),
-      parameters: listed.map(({ symbol, declaration }) =>
-        named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), checker.isOptionalParameter(declaration)),
-      ),
+      parameters: listed.map(({ symbol, declaration }) => {
+        const type = checker.getTypeOfSymbol(symbol);
+        const handle = takesHandles && handleOf(type, checker);
+        return {
+          ...named(symbol.name, describe(type), checker.isOptionalParameter(declaration)),
+          ...(handle && { handle }),
+        };
+      }),
+      ...(takesHandles === true && { takesHandles }),
       ...(state && { state, runs: variants ?? [] }),
       hasRest: isOverload || listed.length < parameters.length,
       fields: fieldDeclarations(node).map((field) => {

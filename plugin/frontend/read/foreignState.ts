@@ -3,20 +3,21 @@
  * hold them if its own class runs: no proof then depends on its state.
  */
 import { isBuiltin } from "node:module";
-import { Node } from "ts-morph";
+import { Node, type ts } from "ts-morph";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { OpenProject } from "../project/project.ts";
 import { askAnew } from "../syntax/ask.ts";
 import { externalName } from "../syntax/externalName.ts";
-import { comesFromSink, notHoldable, notPlain } from "../syntax/plainData.ts";
+import { comesFromSink, notHoldable, notPlainOrHandle, type NotPlain } from "../syntax/plainData.ts";
 import { isAssigned } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 import { isBinding } from "../syntax/riven/rivenName.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { handleOf } from "../types/handleOf.ts";
 import { everyFieldDeclaration, type FieldNode } from "./readFields.ts";
 import { isolatedFields } from "./readIsolated.ts";
-import { requestedChange } from "./requestedChange.ts";
+import { isPartitionedService, requestedChange } from "./requestedChange.ts";
 
 /** Lists the fields of a role that may hold such objects, and do. Each makes the role opaque. */
 export function foreignFields(open: OpenProject, role: DecoratedClass): readonly OpaqueConstruct[] {
@@ -32,8 +33,8 @@ export function findForeignFields(open: OpenProject, role: DecoratedClass): read
     .filter((field) => !isolated.includes(field.getName()))
     .filter((field) => mayBeForeign(field) && !isBound(field) && !comesFromSink(field))
     .flatMap((field) => {
-      const problem = ask(field, "holds a foreign object", () => {
-        const found = notPlain(field.getType(), field, checker, "volatile");
+      const problem = ask(field, `holds a foreign object in ${role.name}`, () => {
+        const found = notVolatile(open, role, field);
         return found && notHoldable(field.getType(), field, checker) === undefined ? found : undefined;
       });
       if (problem === undefined) return [];
@@ -43,6 +44,14 @@ export function findForeignFields(open: OpenProject, role: DecoratedClass): read
       };
       return [{ why, span: spanOf(field.getNameNode(), root) }];
     });
+}
+
+/** Finds a position in the type of a volatile field that the state of a rewritten role cannot hold. */
+export function notVolatile(open: OpenProject, role: DecoratedClass, field: FieldNode): NotPlain | undefined {
+  const { checker } = open;
+  const mayHoldHandles = isPartitionedService(open, role);
+  const isHandle = (type: ts.Type): boolean => mayHoldHandles && handleOf(type, checker) !== undefined;
+  return notPlainOrHandle(field.getType(), field, checker, isHandle);
 }
 
 /** Each node and each restart needs state of its own, and an argument that is not plain data cannot be copied. */

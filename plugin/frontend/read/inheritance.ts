@@ -6,9 +6,13 @@ import { lineageOf } from "../syntax/lineage.ts";
 import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 
 /** A component has its own copy of each base class, so the source must be available at the top level of a module. */
-export function inheritanceBlockers(owner: ClassDeclaration, span: (node: Node) => Span): Role["opaque"] {
+export function inheritanceBlockers(
+  owner: ClassDeclaration,
+  emits: boolean,
+  span: (node: Node) => Span,
+): Role["opaque"] {
   const { classes, foreignBase } = lineageOf(owner);
-  const foreign = (foreignBase === undefined ? [] : [foreignBase]).map((base) => ({
+  const foreign = (foreignBase === undefined || emits ? [] : [foreignBase]).map((base) => ({
     why: `the base class ${base.getText()}, which is not part of this project`,
     span: span(base),
   }));

@@ -24,6 +24,7 @@ import { foreignDecorators } from "./foreignDecorators.ts";
 import { foreignFields } from "./foreignState.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
 import { readColumns } from "./readColumns.ts";
+import { hasEvents } from "./readEvents.ts";
 import { durableFields, fieldDeclarations, type FieldNode } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
@@ -190,6 +191,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
   const declared = new Set([...members, ...fields].map(({ name }) => name));
   const computedAhead = readComputedAhead(open, declaration);
   const foreignState = foreignFields(open, declaration);
+  const emits = hasEvents(open, declaration);
   const undeclared = analysed?.properties.filter((name) => !declared.has(name)) ?? [];
   return {
     name: declaration.name,
@@ -216,6 +218,8 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     ...(analysed?.isSkipped && { isSkipped: true }),
     ...(foreignState.length > 0 && { hasForeignFields: true }),
     ...(analysed?.omitted && { omitted: analysed.omitted }),
+    ...(emits && { emits }),
+    ...(analysed?.takesHandles && { takesHandles: true }),
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.mayDiffer && { mayDiffer: analysed.mayDiffer }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
@@ -223,7 +227,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     ...(active.length > 0 && { wrappers: active.map((decorator) => decorator.span) }),
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),
-      ...inheritanceBlockers(owner, span),
+      ...inheritanceBlockers(owner, emits, span),
       ...foreignState,
       ...(analysed?.opaque ?? []),
     ],

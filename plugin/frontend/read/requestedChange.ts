@@ -24,6 +24,10 @@ export function requestedChange({ plan }: OpenProject, role: DecoratedClass): Re
   return components.some(hasAhead) && components.every(keepsClass) ? "ahead" : "rewrite";
 }
 
+export function isPartitionedService(open: OpenProject, role: DecoratedClass): boolean {
+  return role.isService && requestedChange(open, role) === "rewrite";
+}
+
 function objectOf(node: Node | undefined): ObjectLiteralExpression | undefined {
   return node && withoutAssertions(node as Expression).asKind(SyntaxKind.ObjectLiteralExpression);
 }

@@ -16,6 +16,7 @@ import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 import { named } from "../types/describeType.ts";
 import { exchangesObjects } from "../types/frozenData.ts";
 import { memberType } from "../types/ownClasses.ts";
+import { describeHandle } from "../types/payloadType.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
 import { mayHoldForeignObjects } from "./foreignObjects.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
@@ -58,13 +59,13 @@ export function deriveSchema(
   const declarations = new Map(analysedRoles(open).map((role) => [role.name, role]));
   const senders = permittedSenders(open, protocol);
 
-  const describeParameter = (parameter: ts.Symbol, isRest: boolean): readonly NamedSchema[] => {
+  const describeParameter = (role: Role, parameter: ts.Symbol, isRest: boolean): readonly NamedSchema[] => {
     const declaration = parameter.valueDeclaration;
     if (declaration === undefined || !ts.isParameter(declaration)) return [];
     if (isRest !== (declaration.dotDotDotToken !== undefined)) return [];
-    return [
-      named(parameter.name, describe(checker.getTypeOfSymbol(parameter)), checker.isOptionalParameter(declaration)),
-    ];
+    const [type, isOptional] = [checker.getTypeOfSymbol(parameter), checker.isOptionalParameter(declaration)];
+    const handle = role.takesHandles && describeHandle(parameter.name, type, isOptional, checker);
+    return [handle ?? named(parameter.name, describe(type), isOptional)];
   };
 
   const describeHandler = (role: Role, handler: Handler): HandlerSchema => {
@@ -106,7 +107,7 @@ export function deriveSchema(
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const typeOf = (name: string): ts.Type => memberType(node.compilerNode, name, checker) ?? checker.getUnknownType();
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
-    const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
+    const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(role, parameter, true)) ?? [];
     const durable = durableMembers(role);
     const withObjects = durableObjects(open, node);
     const durablePrimitives = durable.map(({ name }) => name).filter((name) => !withObjects.includes(name));
@@ -125,7 +126,8 @@ export function deriveSchema(
     const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((timer) => timer.class))];
     return {
       external: role.external,
-      parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
+      ...(role.emits && { emits: true }),
+      parameters: constructor?.parameters.flatMap((parameter) => describeParameter(role, parameter, false)) ?? [],
       ...(rest && { rest }),
       ...(role.omitted && { omitted: role.omitted }),
       ...(role.keyProperties && { keyProperties: role.keyProperties }),

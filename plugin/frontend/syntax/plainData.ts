@@ -58,6 +58,16 @@ export function notPlain(
   return search(type, at, [], undefined, { seen: new Set(), checker, use, tested });
 }
 
+/** Finds the first position in the type of a service's volatile field that is neither plain data nor a handle. */
+export function notPlainOrHandle(
+  type: Type,
+  at: Node,
+  checker: ts.TypeChecker,
+  isHandle: (type: ts.Type) => boolean,
+): NotPlain | undefined {
+  return search(type, at, [], undefined, { seen: new Set(), checker, use: "volatile", tested: [], isHandle });
+}
+
 /**
  * Finds a position in the type of a volatile field that is wrong even if the runtime does not observe the field: a
  * reference, a lattice, or a key that is plain data and so may come from a message.
@@ -91,11 +101,13 @@ interface Walk {
   readonly tested: readonly string[];
   readonly classes?: ClassDeclaration[];
   readonly admitsForeign?: boolean;
+  readonly isHandle?: (type: ts.Type) => boolean;
 }
 
 function search(...position: Parameters<typeof examine>): NotPlain | undefined {
-  const [, at, , , { admitsForeign = false, checker }] = position;
+  const [type, at, , , { admitsForeign = false, checker, isHandle }] = position;
   const problem = examine(...position);
+  if (problem !== undefined && isHandle?.(type.compilerType) === true) return undefined;
   if (!admitsForeign || problem === undefined) return problem;
   const isForeignKey = problem.key !== undefined && notPlain(problem.key, at, checker) !== undefined;
   return problem.kind === "other" || isForeignKey ? undefined : problem;
@@ -159,7 +171,7 @@ function examine(
   const name = symbol === undefined ? "__type" : declaredName(symbol.compilerSymbol);
   const isOfLibrary = symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol);
   if (isOfLibrary && !isRecordOfPackage(type, symbol)) {
-    if (CONTAINERS.has(name)) return container(type, name, inside, found);
+    if (CONTAINERS.has(name)) return container(type, name, walk, inside, found);
     return ofLibraryClass(type, symbol, path, walk, found);
   }
   const ownClass = symbol
@@ -184,7 +196,7 @@ function examine(
     const collection = collectionBaseOf(classes);
     if (collection !== undefined && walk.use !== "message" && !Node.isParameterDeclaration(at)) {
       const own = type.getProperties().filter((property) => !isFromLibrary(property));
-      return container(collection, base, inside, found) ?? inContent(own);
+      return container(collection, base, walk, inside, found) ?? inContent(own);
     }
     if (foreignBase !== undefined && !isRecord && !isKeptError)
       return {
@@ -328,6 +340,7 @@ export function isBehaviour(property: MorphSymbol): boolean {
 function container(
   type: Type,
   name: string,
+  { isHandle }: Walk,
   inside: (part: Type, step: string) => NotPlain | undefined,
   found: (what: string, kind: NotPlain["kind"]) => NotPlain,
 ): NotPlain | undefined {
@@ -336,7 +349,9 @@ function container(
   if (key !== undefined && !name.endsWith("Array")) {
     const position = name.endsWith("Map") ? "a key" : "an element";
     if (isRef(key)) return found(`a Ref as ${position}`, "ref");
-    if (hasIdentity(key)) return { ...found(`an object as ${position}`, "identity"), key };
+    // A thread has one proxy for each object of the application.
+    if (hasIdentity(key) && isHandle?.(key.compilerType) !== true)
+      return { ...found(`an object as ${position}`, "identity"), key };
   }
   return first(args, (part) => inside(part, "[]"));
 }

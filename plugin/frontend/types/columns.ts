@@ -36,6 +36,9 @@ export function columnsOf(payload: Schema, definitions: Definitions): readonly O
     const common = names.filter((name) => owners.every((owner) => propertyOf(owner, name) !== undefined));
     return common.flatMap((name) => {
       const values = at(owners, name);
+      // The number of a handle is no value of the method.
+      if (owners.some(({ properties }) => properties.some((own) => own.name === name && own.handle !== undefined)))
+        return [{ path: [name], keyable: false, optional: false, ...presenceOf(values), isHandle: true }];
       const column: Omit<Column, "type"> = {
         path: [...path, name],
         keyable: values.length > 0 && present(values).every(isPrimitive),

@@ -9,6 +9,7 @@ import type { Literal } from "../syntax/literalOf.ts";
 import { isObjectLike } from "../syntax/plainData.ts";
 import { optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
+import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { isScalar } from "./typeKinds.ts";
 
 /**
@@ -22,7 +23,7 @@ export function parameterNames(role: ClassDeclaration, handler: string): readonl
     const trigger = rivenDecorators(method).find(({ name }) => name === "On" || name === "Ask");
     if (trigger === undefined) continue;
     const listed = listedParameters(trigger);
-    return listed !== undefined || needsList(methods[0] ?? method) ? namesFor(method, listed ?? []) : undefined;
+    return listed !== undefined || needsList(role, methods[0] ?? method) ? namesFor(method, listed ?? []) : undefined;
   }
   return undefined;
 }
@@ -32,13 +33,23 @@ export function listedParameters(trigger: RivenDecorator): readonly Literal[] | 
   return Array.isArray(listed) ? (listed as readonly Literal[]) : undefined;
 }
 
-/** Tests whether a method takes no sender, and anything other than one required object. */
-function needsList(method: MethodDeclaration): boolean {
+/** Tests for a service, or for a generated component, which has no decorator. The methods of no other role pass RVN121. */
+export function takesHandles(role: ClassDeclaration): boolean {
+  return roleDeclaration(role)?.isService !== false;
+}
+
+/** Tests whether a method takes no sender, and anything other than one required record. */
+function needsList(role: ClassDeclaration, method: MethodDeclaration): boolean {
   const parameters = parametersOf(method);
   const [first, second] = parameters;
   if (first === undefined || parameters.some((parameter) => isRef(parameter.getType()))) return false;
   const isOptional = first.isOptional() || first.hasInitializer();
-  return second !== undefined || isOptional || !isObjectType(first.getType());
+  if (second !== undefined || isOptional || !isObjectType(first.getType())) return true;
+  // An object with only methods is no payload, but may be a handle.
+  const members = takesHandles(role) ? first.getType().getProperties() : [];
+  return (
+    members.length > 0 && members.every((member) => member.getTypeAtLocation(first).getCallSignatures().length > 0)
+  );
 }
 
 export function isObjectType(type: Type): boolean {

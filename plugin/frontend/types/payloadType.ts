@@ -3,9 +3,11 @@
  * base classes.
  */
 import { ts, type ClassDeclaration } from "ts-morph";
-import type { Schema } from "../../../decorators/schema.ts";
+import type { NamedSchema, Schema } from "../../../decorators/schema.ts";
 import { memberType } from "./ownClasses.ts";
-import { parameterNames } from "./parameterNames.ts";
+import { handleOf } from "./handleOf.ts";
+import { parameterNames, takesHandles } from "./parameterNames.ts";
+import { membersOf } from "./typeKinds.ts";
 import { named, unionOf } from "./describeType.ts";
 
 /** Describes the payload of a handler, or returns undefined if it takes none. */
@@ -18,7 +20,19 @@ export function describePayload(
   const parameters = handlerParameters(role, handler, checker);
   const names = parameterNames(role, handler);
   if (names === undefined) return parameters[0] && describe(checker.getTypeOfSymbol(parameters[0]));
-  return describeParameters(names, parameters, checker, describe);
+  return describeParameters(names, parameters, checker, describe, takesHandles(role));
+}
+
+/** Describes a parameter that receives a handle, which travels as a number. Returns undefined for any other type. */
+export function describeHandle(
+  name: string,
+  type: ts.Type,
+  isOptional: boolean,
+  checker: ts.TypeChecker,
+): NamedSchema | undefined {
+  const handle = handleOf(type, checker);
+  const mayBeMissing = isOptional || membersOf(type).length > 1;
+  return handle && { ...named(name, { kind: "number" }, mayBeMissing), handle };
 }
 
 /** Describes the payload that carries separate arguments under the given names. */
@@ -27,14 +41,15 @@ export function describeParameters(
   parameters: readonly ts.Symbol[],
   checker: ts.TypeChecker,
   describe: (type: ts.Type) => Schema,
+  admitsHandles = false,
 ): Schema {
-  const schemaOf = (parameter: ts.Symbol): Schema => describe(checker.getTypeOfSymbol(parameter));
-  // An override may ignore the last arguments.
-  const properties = names.map((name, i) =>
-    parameters[i] === undefined
-      ? named(name, { kind: "unknown" }, true)
-      : named(name, schemaOf(parameters[i]), mayBeOmitted(parameters[i])),
-  );
+  const properties = names.map((name, i) => {
+    // An override may ignore the last arguments.
+    if (parameters[i] === undefined) return named(name, { kind: "unknown" }, true);
+    const [type, isOptional] = [checker.getTypeOfSymbol(parameters[i]), mayBeOmitted(parameters[i])];
+    const handle = admitsHandles ? describeHandle(name, type, isOptional, checker) : undefined;
+    return handle ?? named(name, describe(type), isOptional);
+  });
   return { kind: "object", properties };
 }
 

@@ -16,7 +16,14 @@ import { consequence } from "../../../model/reason.ts";
 import { contains } from "../../../model/span.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { ancestryOf, isClassOrPrototype } from "../../domain/classes.ts";
-import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
+import {
+  isOfApplication,
+  holdsCode,
+  isClassPrototype,
+  reachable,
+  type Escape,
+  type HeapObject,
+} from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
 import type { Binding, Closure, Data, Value } from "../../domain/values.ts";
 import type { Slot } from "../../ir/ir.ts";
@@ -168,11 +175,12 @@ function changeableClasses({ objects }: Type): readonly HeapObject[] {
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {
   const { kind, handle } = object;
-  if (kind === "handle") {
+  if (kind === "handle" || isOfApplication(object)) {
+    const what = isOfApplication(object) ? "a handle" : "a `Ref`, a timer or a journal";
     // A handler that leaks a handle is opaque itself.
     if (run.phase === "constructor" && handle?.kind !== "self")
       run.instance.leaked ??= {
-        why: consequence("code that may reach a `Ref`, a timer or a journal:", cause.why),
+        why: consequence(`code that may reach ${what}:`, cause.why),
         span: cause.span,
       };
     return;

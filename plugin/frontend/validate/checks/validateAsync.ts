@@ -3,6 +3,8 @@ import { printReason } from "../../../model/reason.ts";
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
+import { isSameSpan } from "../../../model/span.ts";
+import { isPartitionedService } from "../../read/requestedChange.ts";
 import { globalType } from "../../syntax/declarationOf.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
@@ -81,9 +83,19 @@ function checkForeignPromises(check: Check): void {
     const { symbol } = call.getType().getNonNullableType().compilerType;
     const isEager = symbol === globalType("Promise", checker);
     if (isEager && isDiscarded(call) && reachesOnlySinks(call, check)) continue;
+    if (callsHandle(call, check)) continue;
     const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
   }
+}
+
+/** The type of a handle may come from a package, but its promises are those of the runtime. */
+function callsHandle(call: Node, check: Check): boolean {
+  const services = check.roles.filter(({ role }) => isPartitionedService(check.open, role));
+  const span = spanOf(call, check.open.root);
+  return handlersOf(check, services)
+    .flatMap(({ effects }) => effects)
+    .some((effect) => effect.kind === "send" && isSameSpan(effect.span, span));
 }
 
 /**

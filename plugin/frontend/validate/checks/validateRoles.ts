@@ -1,6 +1,7 @@
 import { Node, SyntaxKind, type ClassDeclaration } from "ts-morph";
 import { addModifier, insertBefore } from "../../syntax/source/modifierEdits.ts";
 import type { Check, LanguageCheck } from "../check.ts";
+import { hasEvents } from "../../read/readEvents.ts";
 import type { RoleCode } from "../../read/roleCode.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
@@ -77,14 +78,15 @@ function checkExternal({ role: { node, name }, classes }: RoleCode, { report, op
   }
 }
 
-function checkInternal({ role: { node, name }, foreignBase }: RoleCode, { report }: Check): void {
+function checkInternal({ role, foreignBase }: RoleCode, { report, open }: Check): void {
+  const { node, name } = role;
   if (node.isAbstract()) {
     report("RVN131", `the role \`${name}\` is abstract but not external`, nameOf(node), {
       label: "the runtime cannot instantiate this class",
       help: "write `@Role({ external: true })`, or move `@Role()` to the concrete subclasses.",
     });
   }
-  if (foreignBase !== undefined) {
+  if (foreignBase !== undefined && !hasEvents(open, role)) {
     const message = `\`${name}\` extends ${quoteNode(foreignBase, "a class")}, whose source is not in the project`;
     report("RVN138", message, foreignBase);
   }

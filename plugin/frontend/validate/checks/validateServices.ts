@@ -5,6 +5,7 @@ import { findImport } from "../../project/scanModule.ts";
 import { rivenCall } from "../../syntax/riven/rivenName.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Check, LanguageCheck } from "../check.ts";
+import { findEmitterMisuses, hasEvents } from "../../read/readEvents.ts";
 import type { RoleCode } from "../../read/roleCode.ts";
 
 export const validateServices: LanguageCheck = (check) => {
@@ -13,7 +14,10 @@ export const validateServices: LanguageCheck = (check) => {
   if (first === undefined) return;
   checkFolder(first, check);
   checkImports(check);
-  for (const service of services) checkService(service, check);
+  for (const service of services) {
+    checkService(service, check);
+    if (hasEvents(check.open, service.role)) checkEvents(service, check);
+  }
   for (const call of check.find("reaches other nodes", (node) => ["peer", "peers"].includes(rivenCall(node) ?? ""))) {
     check.report("RVN196", "a service cannot send messages to other nodes", call, {
       scenario: ["each service starts by itself, and only the application calls it."],
@@ -51,6 +55,20 @@ function checkImports({ open, report }: Check): void {
       label: "each thread loads this module",
       scenario: ["each thread would run the application, and start the service again."],
       help: "keep the class in a module of its own, and call `service` in the application that imports it.",
+    });
+  }
+}
+
+function checkEvents({ role }: RoleCode, { open, report }: Check): void {
+  for (const { kind, name } of findEmitterMisuses(open, role)) {
+    const misuse = {
+      member: `use \`${name.getText()}\` of its \`EventEmitter\` in this way`,
+      override: `override \`${name.getText()}\` of its \`EventEmitter\``,
+      result: "use the result of `emit`",
+    }[kind];
+    report("RVN196", `a service cannot ${misuse}`, name, {
+      label: "the listeners are in the application",
+      help: "write `this.emit(…);` as a statement, and listen on the object that `service` returns. To react inside the service, call a method.",
     });
   }
 }

@@ -18,12 +18,13 @@ import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { classesIn, comesFromSink, isBehaviour, notHoldable, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../../read/roleCode.ts";
+import { handleOf } from "../../types/handleOf.ts";
 import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
-import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
+import { roleDeclaration, type DecoratedClass } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { isolatedFields } from "../../read/readIsolated.ts";
-import { isBound, isKeptInstance, mayBeForeign } from "../../read/foreignState.ts";
+import { isBound, isKeptInstance, mayBeForeign, notVolatile } from "../../read/foreignState.ts";
 import { requestedChange } from "../../read/requestedChange.ts";
 import { declaredFields } from "../../read/readFields.ts";
 
@@ -87,7 +88,9 @@ function checkPayloadTypes(
     const payloads = (isListed ? parametersOf(method) : method.getParameters().slice(0, 1)).filter(
       (payload) => ask(payload, "is a Ref", () => (isRef(payload.getType()) ? payload : undefined)) === undefined,
     );
-    return payloads.map((payload) => ({
+    const isData = (payload: ParameterDeclaration): boolean =>
+      !role.isService || handleOf(payload.getType().compilerType, checker) === undefined;
+    return payloads.filter(isData).map((payload) => ({
       payload,
       subject: `${isListed ? `the parameter \`${payload.getName()}\`` : "the payload"} of \`${method.getName()}\``,
     }));
@@ -150,7 +153,7 @@ function checkFields({ role, classes }: RoleCode, check: Check): void {
   const admitsForeign = requestedChange(check.open, role) !== "rewrite";
   for (const field of classes.flatMap(declaredFields)) {
     const holdsState = Node.isParameterDeclaration(field) || !isBound(field);
-    if (holdsState && !isolated.includes(field.getName())) checkField(field, role.name, admitsForeign, check);
+    if (holdsState && !isolated.includes(field.getName())) checkField(field, role, admitsForeign, check);
   }
 }
 
@@ -179,7 +182,7 @@ function checkPackageInstances(check: Check): void {
 
 function checkField(
   field: PropertyDeclaration | ParameterDeclaration,
-  role: string,
+  role: DecoratedClass,
   admitsForeign: boolean,
   { ask, report, open, checker, diagnostics }: Check,
 ): void {
@@ -187,7 +190,9 @@ function checkField(
   const problem =
     admitsForeign && mayBeForeign(field)
       ? ask(field, "can be held", () => notHoldable(field.getType(), field, checker))
-      : ask(field, "is plain data", () => notPlain(field.getType(), field, checker, use));
+      : ask(field, `is plain data in ${role.name}`, () =>
+          use === "volatile" ? notVolatile(open, role, field) : notPlain(field.getType(), field, checker, use),
+        );
   if (problem === undefined) return;
   if (use === "volatile" && comesFromSink(field)) return;
   if (latticeOf(field.getType()) !== undefined) return; // see validateLattices
@@ -195,7 +200,7 @@ function checkField(
   if (diagnostics.some(({ code, span }) => code === "RVN103" && contains(spanOf(field, open.root), span))) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);
   const fix = isRefField ? storeIdsFix(field, open.sources, open.root) : undefined;
-  const path = [`${use === "durable" ? "the durable field " : ""}\`${role}.${field.getName()}\``, ...problem.path];
+  const path = [`${use === "durable" ? "the durable field " : ""}\`${role.name}.${field.getName()}\``, ...problem.path];
   reportNotPlain(problem, "RVN122", path, field.getNameNode(), report, fix === undefined ? [] : [fix]);
 }
 

@@ -33,7 +33,11 @@ export function emitterSubclassOf(node: ClassDeclaration): ClassDeclaration | un
 /** A service that only computes ahead is one instance, so it may instead keep listeners of its own. */
 export function hasEvents(open: OpenProject, role: DecoratedClass): boolean {
   if (!role.isService || emitterSubclassOf(role.node) === undefined) return false;
-  return requestedChange(open, role) === "rewrite" || findEmitterMisuses(open, role).length === 0;
+  if (requestedChange(open, role) === "rewrite") return true;
+  // Code that receives `this` could listen under any type.
+  const selves = lineageOf(role.node).classes.flatMap((owner) => owner.getDescendantsOfKind(ts.SyntaxKind.ThisKeyword));
+  const isKept = selves.every((self) => Node.isPropertyAccessExpression(self.getParent()));
+  return isKept && findEmitterMisuses(open, role).length === 0;
 }
 
 /** Lists the uses of a service's `EventEmitter` that would need the listeners on its thread. */

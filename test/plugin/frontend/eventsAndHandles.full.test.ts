@@ -95,6 +95,8 @@ describe("events", () => {
     const options = "{ ahead: { count: (room) => room } }";
     expect(compile(bump('this.emit("bumped");'), options).schema?.emits).toBe(true);
     expect(compile(bump('this.on("bumped", () => undefined);'), options).schema?.emits).toBeUndefined();
+    const listen = 'const listen = (emitter: EventEmitter): unknown => emitter.on("bumped", () => undefined);';
+    expect(compile(bump("listen(this);"), options, listen).schema).not.toHaveProperty("emits");
   });
 });
 

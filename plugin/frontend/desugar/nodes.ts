@@ -1,7 +1,7 @@
 /** Questions that the syntax alone answers. */
 import { ts } from "ts-morph";
 import { PRIVATE_MEMBER, REPEATED_CLASS } from "../../core/ir/ir.ts";
-import { isAssignmentOperator, isIncrement, isWrapper } from "../syntax/references.ts";
+import { isAssignmentOperator, isIncrement, isWrapper, unwrapped } from "../syntax/references.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -165,4 +165,11 @@ export function privateMember(name: ts.PrivateIdentifier): ts.ClassElement | und
 export function bigintOf(node: ts.BigIntLiteral): bigint | undefined {
   const digits = node.text.slice(0, -1).replaceAll("_", "");
   return /^(\d+|0x[\da-f]+|0o[0-7]+|0b[01]+)$/i.test(digits) ? BigInt(digits) : undefined;
+}
+
+/** Returns the target of an assignment, an update or a `delete`. */
+export function writtenBy(node: ts.Node): ts.Expression | undefined {
+  if (isAssignment(node)) return unwrapped(node.left);
+  if (isUpdate(node)) return unwrapped(node.operand);
+  return ts.isDeleteExpression(node) ? unwrapped(node.expression) : undefined;
 }

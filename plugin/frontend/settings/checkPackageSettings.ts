@@ -25,6 +25,9 @@ import { findSettings } from "./findSettings.ts";
 import { installedWith } from "./installedWith.ts";
 import { ofImport } from "./origins.ts";
 
+const ESCAPE_HELP =
+  "import the package where it is used. If nothing configures it through this value, return it from a `pure` function.";
+
 export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
   const imported = packagesImported(open);
   if (imported.length === 0) return [];
@@ -41,13 +44,18 @@ export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
     const bases = dependenciesOf(readPackage(installedFolder(name, importer)));
     return installed.has(name) || (bases.length > 0 && bases.every((base) => installed.has(base)));
   };
-  return findSettings(openModules(open, application, readsTypes), new Set(threads)).map(({ node, origin }) =>
+  return findSettings(openModules(open, application, readsTypes), new Set(threads)).map(({ node, origin, escapes }) =>
     createDiagnostic(
       "RVN460",
-      `only the application configures \`${origin.package}\`, which its threads use`,
+      escapes
+        ? `the application passes \`${origin.package}\` on, which its threads use`
+        : `only the application configures \`${origin.package}\`, which its threads use`,
       spanOf(node, open.root),
       {
-        scenario: ["each thread has its own copy of the package, and would compute without this setting."],
+        scenario: [
+          `each thread has its own copy of the package, and would compute without ${escapes ? "a setting that is made through this value" : "this setting"}.`,
+        ],
+        ...(escapes && { label: "the check cannot follow this value", help: ESCAPE_HELP }),
       },
     ),
   );

@@ -4,10 +4,11 @@
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
-import { isReference, isWrapper, unwrapped } from "../syntax/references.ts";
+import { isAccess, writtenBy } from "../desugar/nodes.ts";
+import { isReference, isWrapper } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { childrenOf, nodesIn } from "../syntax/walk.ts";
+import { canConfigure, staysTraceable } from "./escapes.ts";
 import { installedWith } from "./installedWith.ts";
 import { isDropped, isSetting } from "./isSetting.ts";
 import { declarationOf, ofImport, originOf, type Origin } from "./origins.ts";
@@ -18,15 +19,17 @@ interface Shared {
   readonly packages: ReadonlySet<string>;
   /** The calls that have made the objects. */
   readonly objects: ReadonlySet<ts.Node>;
-  /** The types of the packages' own objects, such as `typeof Decimal`. */
-  readonly types: ReadonlyMap<ts.Type, Origin>;
+}
+
+export interface Setting {
+  readonly node: ts.Node;
+  readonly origin: Origin;
+  /** The node only hands the package to code that may configure it. */
+  readonly escapes: boolean;
 }
 
 /** Lists the settings that only the application makes. */
-export function findSettings(
-  program: ts.Program,
-  threads: ReadonlySet<string>,
-): readonly { node: ts.Node; origin: Origin }[] {
+export function findSettings(program: ts.Program, threads: ReadonlySet<string>): readonly Setting[] {
   const isOfThreads: NodeTest = (node) => threads.has(node.getSourceFile().fileName);
   const isFunctionOfThreads: NodeTest = (node) => isOfThreads(node) && declaresFunction(node);
   const isCallOf = (node: ts.Node, name: string): boolean =>
@@ -62,17 +65,40 @@ export function findSettings(
   const operations = new Set(
     codeOf(program, handlers, matters, isFunctionOfThreads, membersOf).flatMap((node) => operationOf(node) ?? []),
   );
-  const loading = ofThreads.filter((node) => !isInFunction(node) && configuredBy(program, shared, node) !== undefined);
+  const loading = ofThreads.filter((node) => !isInFunction(node) && isAction(node));
   const repeated = new Set(loading.map((node) => meaningOf(program, node)));
+  const isRepeated: NodeTest = (node) => isAction(node) && repeated.has(meaningOf(program, node));
 
   const application = files.filter((file) => !isOfThreads(file));
   const isHandlerOfThreads: NodeTest = (node) => isOfThreads(node) && isHandler(node);
   const isOwn: NodeTest = (node) => !isPure(node) && !isLink(node) && !isHandlerOfThreads(node);
-  return codeOf(program, application, isOwn, isFunctionOfThreads, membersOf).flatMap((node) => {
-    const origin = configuredBy(program, shared, node);
-    if (origin === undefined || operations.has(operationOf(node) ?? "")) return [];
-    return repeated.has(meaningOf(program, node)) ? [] : [{ node, origin }];
+  const code = codeOf(program, application, isOwn, isFunctionOfThreads, membersOf);
+  const settings = code.flatMap((node) => {
+    const origin = operations.has(operationOf(node) ?? "") ? undefined : configuredBy(program, shared, node);
+    return origin === undefined || isRepeated(node) ? [] : [{ node, origin, escapes: false }];
   });
+  // The application may also find a package in a constant of the threads, such as `{ Decimal }`.
+  const constants = new Set(
+    code
+      .flatMap((node) => declarationOf(program, node) ?? [])
+      .filter(isOfThreads)
+      .filter(ts.isVariableDeclaration),
+  );
+  const held = [...constants].flatMap((constant) =>
+    nodesIn(constant, (node) => matters(node) && isOwn(node) && !ts.isFunctionLike(node)),
+  );
+  const escapes = [...new Set([...code, ...held])].flatMap((node) => {
+    const origin = escapedBy(program, shared, node);
+    if (origin === undefined) return [];
+    return !isOfThreads(node) && ts.findAncestor(node, isRepeated) ? [] : [{ node, origin, escapes: true }];
+  });
+  return [...settings, ...escapes];
+}
+
+function isAction(node: ts.Node): boolean {
+  return ts.isImportDeclaration(node)
+    ? node.importClause === undefined
+    : ts.isCallExpression(node) || writtenBy(node) !== undefined;
 }
 
 /** Lists the nodes of some code, and of the top-level statements that declare what it names, if those are followed. */
@@ -115,22 +141,20 @@ function resolverOfMembers(program: ts.Program, members: readonly ts.NamedDeclar
 function sharedBy(program: ts.Program, code: readonly ts.Node[]): Shared {
   const importers = new Map<string, string>();
   const objects = new Set<ts.Node>();
-  const types = new Map<ts.Type, Origin>();
   for (const name of code.filter(ts.isIdentifier)) {
     const origin = originOf(program, name);
     if (origin === undefined || origin.package === RIVEN) continue;
     importers.set(origin.package, posix.dirname(name.getSourceFile().fileName));
-    if (origin.madeBy === undefined) types.set(program.getTypeChecker().getTypeAtLocation(name), origin);
-    else if (!isInFunction(origin.madeBy)) objects.add(origin.madeBy);
+    if (origin.madeBy !== undefined && !isInFunction(origin.madeBy)) objects.add(origin.madeBy);
   }
   const packages = new Set([...importers].flatMap(([name, importer]) => installedWith(name, importer)));
-  return { packages, objects, types };
+  return { packages, objects };
 }
 
 function sharedOrigin(program: ts.Program, shared: Shared, node: ts.Node | undefined): Origin | undefined {
   if (node === undefined) return undefined;
   const origin = originOf(program, node);
-  if (origin === undefined) return passedOrigin(program, shared, node);
+  if (origin === undefined) return undefined;
   if (origin.madeBy !== undefined) return shared.objects.has(origin.madeBy) ? origin : undefined;
   if (shared.packages.has(origin.package)) return origin;
   if (isAccess(node)) return sharedOrigin(program, shared, node.expression);
@@ -140,57 +164,46 @@ function sharedOrigin(program: ts.Program, shared: Shared, node: ts.Node | undef
   return shared.packages.has(declaring) ? { ...origin, package: declaring } : undefined;
 }
 
-/** Recognises a package's object, or a part of one, in a parameter or a field. Only its type tells what that holds. */
-function passedOrigin(program: ts.Program, shared: Shared, node: ts.Node): Origin | undefined {
-  const chain = [node];
-  for (const link of chain) if (isAccess(link) || isWrapper(link)) chain.push(link.expression);
-  const root = chain.at(-1) ?? node;
-  const named = declarationOf(program, root) ?? root;
-  const holder = ts.isBindingElement(named) ? ts.walkUpBindingElementsAndPatterns(named) : named;
-  if (holder.kind !== ts.SyntaxKind.ThisKeyword && !ts.isParameter(holder)) return undefined;
-  const types = chain.map((link) => program.getTypeChecker().getTypeAtLocation(link).getNonNullableType());
-  return types.flatMap((type) => (type.flags & ts.TypeFlags.Object ? (shared.types.get(type) ?? []) : []))[0];
-}
-
 /** Returns the origin of the shared value that a node changes. */
 function configuredBy(program: ts.Program, shared: Shared, node: ts.Node): Origin | undefined {
   if (ts.isImportDeclaration(node)) {
     const origin = node.importClause === undefined ? ofImport(program, node.moduleSpecifier) : undefined;
     return shared.packages.has(origin?.package ?? "") ? origin : undefined;
   }
-  const target = targetOf(node);
+  const target = writtenBy(node);
   if (target !== undefined) return isAccess(target) ? sharedOrigin(program, shared, target.expression) : undefined;
   if (!ts.isCallExpression(node)) return undefined;
   const called = sharedOrigin(program, shared, node.expression);
-  if (called !== undefined) return isSetting(program.getTypeChecker(), node, called.madeBy) ? called : undefined;
+  if (called !== undefined) return isSetting(program.getTypeChecker(), node, called) ? called : undefined;
   const passed = isDropped(node) ? sharedOrigin(program, shared, node.arguments[0]) : undefined;
-  return passed !== undefined && changesArgument(program, node, passed) ? passed : undefined;
+  return passed?.madeBy !== undefined && changesArgument(program, node) ? passed : undefined;
 }
 
-function targetOf(node: ts.Node): ts.Expression | undefined {
-  if (isAssignment(node)) return unwrapped(node.left);
-  if (isUpdate(node)) return unwrapped(node.operand);
-  return ts.isDeleteExpression(node) ? unwrapped(node.expression) : undefined;
-}
-
-/** Holds for `addFormats(ajv)`, `configure(Decimal)` and `Object.assign(Big, settings)`, but not for `app.use(schema)`. */
-function changesArgument(program: ts.Program, call: ts.CallExpression, passed: Origin): boolean {
+/** Holds for `addFormats(ajv)` and `Object.assign(markdown.options, settings)`, but not for `app.use(schema)`. */
+function changesArgument(program: ts.Program, call: ts.CallExpression): boolean {
   const checker = program.getTypeChecker();
   const callee = originOf(program, call.expression);
-  if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, undefined);
-  const isOfAuthor = declarationOf(program, call.expression)?.getSourceFile().isDeclarationFile === false;
-  if (isOfAuthor) return passed.madeBy === undefined && losesType(checker, call);
+  if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, callee);
   const owner = isAccess(call.expression) ? checker.getSymbolAtLocation(call.expression.expression) : undefined;
   return owner === checker.resolveName("Object", undefined, ts.SymbolFlags.Value, false);
 }
 
-/** Tests for a named first argument whose parameter has another type, so that {@link passedOrigin} cannot recognise it. */
-function losesType(checker: ts.TypeChecker, call: ts.CallExpression): boolean {
-  const [argument] = call.arguments;
-  if (argument === undefined || !ts.isIdentifier(argument)) return false;
-  const parameter = checker.getResolvedSignature(call)?.declaration?.parameters[0];
-  const declared = parameter && checker.getTypeAtLocation(parameter).getNonNullableType();
-  return declared !== checker.getTypeAtLocation(argument);
+/** Returns the origin of a package's own object, if it flows to where {@link originOf} cannot trace it. */
+function escapedBy(program: ts.Program, shared: Shared, node: ts.Node): Origin | undefined {
+  const isValue = ts.isIdentifier(node) || isAccess(node) || ts.isCallExpression(node);
+  if (!isValue || staysTraceable(node)) return undefined;
+  const origin = sharedOrigin(program, shared, node);
+  if (origin === undefined || origin.madeBy !== undefined) return undefined;
+  // The package's own call is judged as a whole: `format(date, { locale: de })` changes no setting.
+  const call = ts.findAncestor(node.parent, (outer) => !isData(outer));
+  if (call && ts.isCallOrNewExpression(call) && sharedOrigin(program, shared, call.expression)) return undefined;
+  return canConfigure(program.getTypeChecker(), node, origin) ? origin : undefined;
+}
+
+function isData(node: ts.Node): boolean {
+  const isLiteral = ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node);
+  const isProperty = ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node);
+  return isLiteral || isProperty || isWrapper(node);
 }
 
 /**

@@ -1,24 +1,28 @@
 /**
- * Tells a setting from an operation by the signature of a call, because nothing declares which is which.
+ * Tells a setting from an operation by the signature of a call, because nothing declares which is which. If that
+ * leaves both open, the package's code decides.
  *
  *     setDefaultOptions({ locale });             // a setting: the result is dropped
- *     const Money = Decimal.set({ precision });  // a setting: it returns the package's own object
+ *     const name = dayjs.locale("de");           // a setting: its code assigns a variable of the package
  *     markdown.disable("link");                  // a setting: it returns its receiver, or nothing
  *     schema.parse(input);                       // an operation: an object answers with a value
  *     merge(target, defaults);                   // an operation: the type of the result is that of an argument
- *     const Exact = Decimal.clone();             // an operation: a setter needs an argument
+ *     const name = dayjs.locale();               // an operation: a getter omits the setter's argument
  */
 import { ts } from "ts-morph";
 import { isAccess, userOf } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
+import { changesState } from "./changesState.ts";
+import type { Origin } from "./origins.ts";
 
-/** @param madeBy The call that has made the receiver. It is absent for the package's own exports. */
-export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, madeBy: ts.Node | undefined): boolean {
+export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, called: Origin): boolean {
+  const { madeBy } = called;
   // With `void`, the author vouches for a call.
   if (ts.isVoidExpression(userOf(call).parent)) return false;
   const signature = checker.getResolvedSignature(call);
   const declaration = signature?.declaration;
-  if (signature === undefined || declaration === undefined || ts.isJSDocSignature(declaration)) return isDropped(call);
+  if (signature === undefined || declaration === undefined || ts.isJSDocSignature(declaration))
+    return isDropped(call) || (madeBy === undefined && changesState(called));
   if (checker.getTypePredicateOfSignature(signature) !== undefined || returnsArgument(checker, declaration))
     return false;
   if (reportsThroughCallback(checker, call)) return false;
@@ -27,9 +31,20 @@ export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, made
   const isChained = receiver !== undefined && isSameKind(checker, result, receiver);
   if (((checker.getAwaitedType(result) ?? result).flags & ts.TypeFlags.Void) !== 0) return true;
   if (isDropped(call)) return madeBy === undefined || isChained;
-  if (!isChained || declaration.parameters.every((parameter) => checker.isOptionalParameter(parameter))) return false;
+  const overloads = checker.getTypeAtLocation(call.expression).getCallSignatures();
+  if (call.arguments.length === 0 && overloads.some(({ parameters }) => parameters.length > 0)) return false;
+  // A factory such as `moment.utc(text)`, or a generic function such as `_.sumBy(list, key)`, reaches its package's caches.
+  const entersCallees =
+    declaration.typeParameters === undefined && !hasMethods(checker.getAwaitedType(result) ?? result);
+  if (madeBy === undefined) return changesState(called, { entersCallees });
   // What a factory makes, such as a schema, is usually immutable, and its methods return changed copies.
-  return madeBy === undefined || (ts.isNewExpression(madeBy) && declaration.type?.kind === ts.SyntaxKind.ThisType);
+  const needsArgument = declaration.parameters.some((parameter) => !checker.isOptionalParameter(parameter));
+  return needsArgument && ts.isNewExpression(madeBy) && declaration.type?.kind === ts.SyntaxKind.ThisType;
+}
+
+function hasMethods(type: ts.Type): boolean {
+  const isObject = (type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
+  return isObject && type.getProperties().some(({ flags }) => (flags & ts.SymbolFlags.Method) !== 0);
 }
 
 /** Tests for a last argument such as `(error, result) => …`, which receives the outcome of an operation. */

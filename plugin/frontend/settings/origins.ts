@@ -10,6 +10,8 @@ export interface Origin {
   readonly package: string;
   /** The import and its members, such as `dayjs/plugin/utc default`. Equal paths mean the same value in any module. */
   readonly path: readonly string[];
+  /** The module that holds the import. */
+  readonly importer: string;
   /** The call that has made the value, as `new MarkdownIt()` does. Absent for what the package itself exports. */
   readonly madeBy?: ts.Node;
 }
@@ -32,7 +34,9 @@ export function ofImport(program: ts.Program, specifier: ts.Expression | undefin
   if (specifier === undefined || !ts.isStringLiteralLike(specifier) || projectFile(program, specifier))
     return undefined;
   const name = packageNamedBy(specifier.text);
-  return name === undefined ? undefined : { package: name, path: [specifier.text] };
+  return name === undefined
+    ? undefined
+    : { package: name, path: [specifier.text], importer: specifier.getSourceFile().fileName };
 }
 
 function ofSymbol(

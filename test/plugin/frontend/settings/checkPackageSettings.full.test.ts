@@ -12,10 +12,14 @@ const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependenc
        static set(config: object): typeof Decimal; static clone(config?: object): typeof Decimal; }`,
   ],
   "big.js": ["declare const Big: { (text: string): object; DP: number }; export default Big;"],
-  "date-fns": ["export function format(text: string): string; export function setDefaultOptions(to: object): void;"],
+  "date-fns": [
+    `export function format(text: string): string; export function setDefaultOptions(to: object): void;
+     export function parse(text: string, options: object): string; export const de: { code: string };`,
+  ],
   dayjs: [
     `declare function dayjs(text: string): dayjs.Dayjs; export = dayjs;
-     declare namespace dayjs { class Dayjs { add(n: number): Dayjs } function locale(name?: string): string; function extend<T>(plugin: T): Dayjs; }`,
+     declare namespace dayjs { class Dayjs { add(n: number): Dayjs } function locale(name?: string): string;
+       function unix(n: number): Dayjs; function extend<T>(plugin: T): Dayjs; }`,
   ],
   zones: [
     'import dayjs = require("dayjs"); export = dayjs; declare module "dayjs" { const tz: { setDefault(zone: string): void } }',
@@ -27,7 +31,15 @@ const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependenc
   anchors: ["export default function anchors(markdown: object): void;", "markdown-it"],
   prices: ["export function total(text: string): string;", "rounding"],
   rounding: ["declare const rounding: { mode: string }; export default rounding;"],
-  lodash: ["export function merge<A, B>(target: A, source: B): A & B; export function trim(text: string): string;"],
+  lodash: [
+    `export function merge<A, B>(target: A, source: B): A & B;
+    export function trim(text: string): string; export function capitalize(text?: string): string;`,
+  ],
+  meters: [
+    `type Setter = (n: number) => number; export function count(text: string): number; export function enable(): number;
+    export const swap: Setter, merge: Setter, alias: Setter, register: Setter, choose: Setter, wrapped: Setter, native: Setter;
+    export function show(text: string): string;`,
+  ],
   tokens: [
     "export function sign(text: string): string; export function verify(text: string, done: (error: Error | null) => void): void;",
   ],
@@ -47,6 +59,35 @@ const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependenc
   ],
 };
 
+/** The JavaScript of the packages, in the module formats of the real ones. */
+const CODE: { readonly [name: string]: string } = {
+  "decimal.js": `function clone() { function Decimal() {} Decimal.set = config; Decimal.max = max; Decimal.clone = clone; return Decimal; }
+    function config(to) { for (var key in to) this[key] = to[key]; return this; }
+    function max() { exact = false; return new this(arguments[0]); } var exact = true; export default clone();`,
+  "date-fns": "export function parse(text, options) { const parts = []; parts.push(text); return parts.join(); }",
+  dayjs: `!function (t, e) { "object" == typeof exports ? module.exports = e() : t.dayjs = e(); }(this, function () {
+    var g = "en", w = function (t, r) { return !r && t && (g = t), g; }, O = function (t) { return new D(w(t, !0)); };
+    function D() {} return O.locale = w, O.unix = function (t) { return O(t); }, O.extend = function (t) { return t(D, O), O; }, O; });`,
+  lodash: `(function () { var table; function upper(text) { table ??= {}; return text.toUpperCase(); }
+    function capitalize(text) { return upper(text); } var _ = {}; _.capitalize = capitalize; module.exports = _; })();`,
+  meters: `let digits = 2; const options = { units: new Map() };
+    const copy = (to, from) => { for (const key in from) to[key] = from[key]; return 0; };
+    const deprecate = (run) => (...all) => run(...all);
+    export function swap(n) { const old = digits; digits = n; return old; }
+    export const merge = (n) => copy(options, { n });
+    export function alias(n) { const { units } = options; units.n = n; return n; }
+    export const register = (n) => options.units.set(n, n).size;
+    export function choose(n) { if (n > 0) digits = 0; return digits; }
+    export const enable = () => (digits = 3);
+    export const wrapped = deprecate(swap);
+    export const { native } = process.binding("meters");
+    export function count(text) { const own = {}; copy(own, options); own.n = text.length; return own.n + digits; }`,
+  picocolors: `let formatter = (open) => (text) => open + text;
+    let create = (on) => { let f = on ? formatter : () => String; return { green: f("g"), red: f("r") }; }; module.exports = create(true);`,
+  zod: `const settings = {}; function config(to) { if (to) Object.assign(settings, to); return settings; }
+    exports.z = { config, discriminatedUnion(key, of) { return { key, of, error: config().error }; } };`,
+};
+
 const SHARED = `
   import Decimal from "decimal.js"; import MarkdownIt from "markdown-it"; import { pino } from "pino"; import { z } from "zod";
   export { default as Big } from "big.js";
@@ -54,6 +95,7 @@ const SHARED = `
   export const Form = z.string();
   export const base = pino();
   export const traced = pino();
+  export const libraries = Object.freeze({ Decimal });
   export function configure(): void { Decimal.set({ precision: 1 }); }
   export class Money {
     constructor(precision: number) { Decimal.set({ precision }); }
@@ -66,7 +108,7 @@ const SERVICE = `
   import { Ask, pure, Service, sink } from "riven";
   import Decimal from "decimal.js"; import dayjs from "dayjs"; import { format } from "date-fns"; import { total } from "prices";
   import invariant from "tiny-invariant"; import { trim } from "lodash"; import pc from "picocolors"; import { sign } from "tokens";
-  import { base, Big, Form, markdown, traced } from "./shared.ts";
+  import { show } from "meters"; import { base, Big, Form, markdown, traced } from "./shared.ts";
   dayjs.extend("utc");
   export const child = base.child({});
   export const log = sink(child);
@@ -74,7 +116,7 @@ const SERVICE = `
     invariant(text !== "");
     traced.debug(text);
     return [new Decimal(text), Big(text), dayjs(text), format(text), markdown.render(text), total(text), dayjs.locale(),
-      trim(text), sign(text), pc.red(text), Form.parse(text)].join();
+      trim(text), sign(text), show(text), pc.red(text), Form.parse(text)].join();
   });
   @Service() export class Prices {
     private readonly prices = new Map<string, string>();
@@ -87,24 +129,8 @@ const REFUSED = [
   ["decimal.js", 'export async function boot() { const { default: D } = await import("decimal.js"); D.set({}); }'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const Money = Decimal.set({ precision: 1 });'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const boot = () => Decimal.set({});'],
-  ["decimal.js", 'import D from "decimal.js"; function tune(of: typeof D) { of.set({}); } tune(D);'],
-  ["decimal.js", 'import D from "decimal.js"; function tune(n: number, of = D) { of.set({ n }); } tune(1);'],
-  ["decimal.js", 'import type D from "decimal.js"; export function tune({ of }: { of?: typeof D }) { of?.set({}); }'],
-  ["decimal.js", 'import type D from "decimal.js"; export function tune(all: { of: typeof D }) { all.of.set({}); }'],
-  [
-    "decimal.js",
-    'import type D from "decimal.js"; export class Boot { constructor(private of: typeof D) {} run() { this.of.set({}); } }',
-  ],
-  ["decimal.js", 'import D from "decimal.js"; function tune(of: any) { of.set({}); } tune(D);'],
-  [
-    "decimal.js",
-    'import D from "decimal.js"; function tune(of: { set(to: object): unknown }) { of.set({}); } tune(D);',
-  ],
-  ["decimal.js", 'import D from "decimal.js"; function tune<T extends typeof D>(of: T) { of.set({}); } tune(D);'],
-  ["big.js", 'import type Big from "big.js"; export function tune(of: typeof Big) { of.DP = 2; }'],
   ["big.js", 'import Big from "big.js"; Big.DP = 2;'],
   ["big.js", 'import Big from "big.js"; export const places = Big.DP++;'],
-  ["big.js", 'import Big from "big.js"; Object.assign(Big, { DP: 2 });'],
   ["big.js", 'import { Big } from "./shared.ts"; (Big as any).DP = 2;'],
   ["date-fns", 'import { setDefaultOptions } from "date-fns"; export const boot = () => setDefaultOptions({});'],
   ["dayjs", 'import dayjs from "dayjs"; dayjs.extend("timezone");'],
@@ -117,6 +143,37 @@ const REFUSED = [
   ["markdown-it", 'import anchors from "anchors"; import { markdown } from "./shared.ts"; anchors(markdown);'],
   ["rounding", 'import rounding from "rounding"; rounding.mode = "up";'],
   ["zod", 'import { z } from "zod"; z.config({ jitless: true });'],
+  ["zod", 'import { z } from "zod"; export const config = z.config({ jitless: true });'],
+  ["dayjs", 'import dayjs from "dayjs"; export const name = dayjs.locale("de");'],
+  ["dayjs", 'import dayjs from "dayjs"; const { locale: use } = dayjs; console.log(use("de"));'],
+  ["dayjs", 'import dayjs from "dayjs"; export const day = dayjs.extend("timezone");'],
+  ["dayjs", 'import dayjs from "dayjs"; export const name: unknown = (dayjs as any).locale("de");'],
+  ...["swap(1)", "merge(1)", "alias(1)", "register(1)", "choose(1)", "enable()", "wrapped(1)", "native(1)"].map(
+    (call) => ["meters", `import * as meters from "meters"; export const kept = meters.${call};`] as const,
+  ),
+] as const;
+
+const WITH_DECIMAL = [
+  "function tune(of: typeof D) { of.set({}); } tune(D);",
+  "function tune(n: number, of = D) { of.set({ n }); } tune(1);",
+  "function tune({ of }: { of?: typeof D }) { of?.set({}); } tune({ of: D });",
+  "class Boot { constructor(private of: typeof D) {} run() { this.of.set({}); } } new Boot(D).run();",
+  "function tune(of: any) { of.set({}); } tune(D);",
+  "function tune(n: number, of: { set(to: object): unknown }) { return of.set({ n }); } export const kept = tune(1, D);",
+  "function tune<T extends typeof D>(of: T) { of.set({}); } tune(D);",
+  "let of: any; of = D; of.set({});",
+  "export class Boot { of: any = D; }",
+  "export const all = { D };",
+  "export const get = (): unknown => D;",
+  "for (const of of [D]) of.set({});",
+  "(Date.now() > 0 ? D : undefined)?.set({});",
+  "[{}].forEach(D.set);",
+];
+
+const ESCAPING = [
+  ...WITH_DECIMAL.map((code) => ["decimal.js", `import D from "decimal.js"; ${code}`] as const),
+  ["big.js", 'import Big from "big.js"; Object.assign(Big, { DP: 2 });'],
+  ["dayjs", 'import dayjs from "dayjs"; export const names = ["de"].map(dayjs.locale);'],
 ] as const;
 
 const ACCEPTED = [
@@ -131,7 +188,12 @@ const ACCEPTED = [
   'import invariant from "tiny-invariant"; invariant(Date.now() > 1);',
   'import { merge } from "lodash"; const options = {}; merge(options, { port: 80 });',
   'import MarkdownIt from "markdown-it"; const own = new MarkdownIt(); own.disable("link");',
-  'import D from "decimal.js"; function show(of: typeof D) { console.log(of.max(1)); } show(D);',
+  'import { capitalize } from "lodash"; export const names = [capitalize("a"), ...["b"].map(capitalize)];',
+  'import dayjs from "dayjs"; export const now = [dayjs.locale(), dayjs.unix(1)];',
+  'import D from "decimal.js"; const { max } = D; export const is = [max(1) instanceof D, typeof D, D === undefined]; export class Own extends D {}',
+  'import { de, parse } from "date-fns"; export const day = parse("", { locale: de });',
+  'import D from "decimal.js"; import { pure } from "riven"; console.log(pure(() => D)());',
+  'import { count } from "meters"; export const size = count("a");',
   'import Big from "big.js"; function show(value: any) { console.log(value); } show(Big.DP);',
   'import { configure, Money } from "./shared.ts";',
   'import { verify } from "tokens"; verify("", (error) => console.log(error));',
@@ -142,6 +204,7 @@ const SETTING = 'import Big from "big.js"; Big.DP = 2;';
 function writeProject(files: { readonly [path: string]: string }): string {
   const installed = Object.entries(PACKAGES).flatMap(([name, [types, ...dependencies]]) => [
     [`node_modules/${name}/index.d.ts`, types] as const,
+    [`node_modules/${name}/index.js`, CODE[name] ?? ""] as const,
     [
       `node_modules/${name}/package.json`,
       JSON.stringify({ name, dependencies: Object.fromEntries(dependencies.map((other) => [other, "*"])) }),
@@ -155,7 +218,7 @@ const settingsIn = (diagnostics: readonly Diagnostic[], file: string): readonly 
   diagnostics.filter(({ span }) => span.file === file).map(({ code, message }) => `${code} ${message}`);
 
 describe("the settings of packages", () => {
-  const modules = [...REFUSED.map(([, code]) => code), ...ACCEPTED];
+  const modules = [...[...REFUSED, ...ESCAPING].map(([, code]) => code), ...ACCEPTED];
   const pathOf = (code: string): string => `src/module${String(modules.indexOf(code))}.ts`;
   let root: string;
   let diagnostics: readonly Diagnostic[];
@@ -177,6 +240,12 @@ describe("the settings of packages", () => {
     ]);
   });
 
+  it.each(ESCAPING)("refuses to lose sight of %s: %s", (name, code) => {
+    expect(settingsIn(diagnostics, pathOf(code))).toEqual([
+      `RVN460 the application passes \`${name}\` on, which its threads use`,
+    ]);
+  });
+
   it.each(ACCEPTED)("accepts %s", (code) => {
     expect(settingsIn(diagnostics, pathOf(code))).toEqual([]);
   });
@@ -187,23 +256,27 @@ describe("the settings of packages", () => {
   });
 });
 
-it.each(["configure()", "Money.round(2)", "Money.keep(2)", "Money.digits = 2", "new Money(2)"])(
-  "follows an editor's unsaved text into %s, which only the application calls",
-  (call) => {
-    const main = 'import "./service.ts"; import { configure, Money } from "./shared.ts";';
-    const root = writeProject({ "src/main.ts": main });
-    const engine = new Engine();
-    const check = (): readonly string[] =>
-      engine.check(join(root, "src")).diagnostics.map(({ code, span }) => `${code} ${span.file}`);
-    try {
-      expect(check()).toEqual([]);
-      engine.setText(join(root, "src/main.ts"), `${main} ${call};`);
-      expect(check()).toEqual(["RVN460 src/shared.ts"]);
-    } finally {
-      rmSync(root, { recursive: true });
-    }
-  },
-);
+it.each([
+  "configure()",
+  "Money.round(2)",
+  "Money.keep(2)",
+  "Money.digits = 2",
+  "new Money(2)",
+  "libraries.Decimal.set({})",
+])("follows an editor's unsaved text into %s, which only the application calls", (call) => {
+  const main = 'import "./service.ts"; import { configure, libraries, Money } from "./shared.ts";';
+  const root = writeProject({ "src/main.ts": main });
+  const engine = new Engine();
+  const check = (): readonly string[] =>
+    engine.check(join(root, "src")).diagnostics.map(({ code, span }) => `${code} ${span.file}`);
+  try {
+    expect(check()).toEqual([]);
+    engine.setText(join(root, "src/main.ts"), `${main} ${call};`);
+    expect(check()).toEqual(["RVN460 src/shared.ts"]);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+});
 
 it("checks a protocol without a service only if the application starts threads", () => {
   const main = (options: string): string =>

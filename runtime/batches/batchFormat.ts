@@ -36,7 +36,7 @@ export const STREAM_BYTES = 4;
 export const HAS_ROUND = 8;
 /** The epoch, the round and the ordinal, each f64, and the partition, their number and the handler, each u16. */
 export const HAS_FRAGMENT = 16;
-/** The trace context, as ASCII text of a fixed length. */
+/** The trace context, as a length u16 and ASCII text. */
 export const HAS_TRACE = 32;
 /** The slot of the cause u32, only between threads. */
 export const HAS_CAUSE = 64;
@@ -48,10 +48,11 @@ export const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "a
 /** About fifty days, which stands for no deadline. No request waits that long in a queue. */
 export const LONGEST_WAIT = 2 ** 32 - 1;
 export const LONGEST_REQUEST_ID = 64;
-export const TRACE_LENGTH = 49;
-export const TRACE_CONTEXT = /^[\da-f]{32}-[\da-f]{16}$/;
+/** The ids of the trace and of the span, and the `tracestate`, which W3C limits to 512 characters. */
+export const LONGEST_TRACE = 562;
+export const TRACE_CONTEXT = /^([\da-f]{32})-([\da-f]{16})(?:-([ -~]{1,512}))?$/;
 
-/** Exceeds the header of an entry with all extensions. */
+/** Exceeds the header of an entry with all extensions, apart from the text of its trace context. */
 export const MAX_HEADER_BYTES = 256;
 
 /** A malformed frame. The receiver closes the connection. */

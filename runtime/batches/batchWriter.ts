@@ -94,7 +94,7 @@ export class BatchWriter {
     const { attached } = message.block;
     const inlines = attached !== undefined && this.#numbering.carriesAttachments !== true;
     const payload = inlines ? encodedOf(bytesOf(message)) : message;
-    const start = this.#beginEntry(payload.end - payload.start);
+    const start = this.#beginEntry(payload.end - payload.start + (message.trace?.length ?? 0));
     const attaches = attached !== undefined && !inlines;
     const extensions = message instanceof ExtendedMessage ? this.#writeExtensions(message) : 0;
     const flags = attaches ? extensions | HAS_ATTACHMENTS : extensions;
@@ -158,8 +158,8 @@ export class BatchWriter {
   }
 
   /** Makes room for an entry, moves the cursor past its header, and returns its position. */
-  #beginEntry(payloadBytes: number): number {
-    const needed = FRAME_HEADER_BYTES + MAX_HEADER_BYTES + payloadBytes;
+  #beginEntry(variableBytes: number): number {
+    const needed = FRAME_HEADER_BYTES + MAX_HEADER_BYTES + variableBytes;
     if (this.#position + needed > this.#capacity) this.#beginBlock(needed);
     const start = this.#position === this.#start ? this.#position + FRAME_HEADER_BYTES : this.#position;
     this.#cursor = start + ENTRY_HEADER_BYTES;
@@ -216,6 +216,7 @@ export class BatchWriter {
     }
     if (trace !== undefined) {
       flags |= HAS_TRACE;
+      this.#writeUint16(trace.length);
       this.#writeAscii(trace);
     }
     const slot = cause && this.#numbering.causes?.toSlot(cause);

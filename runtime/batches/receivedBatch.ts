@@ -21,12 +21,12 @@ import {
   HAS_STREAM,
   HAS_TRACE,
   LONGEST_REQUEST_ID,
+  LONGEST_TRACE,
   LONGEST_WAIT,
   NAME_ENTRY,
   NAMES_PER_MESSAGE,
   STREAM_BYTES,
   TRACE_CONTEXT,
-  TRACE_LENGTH,
 } from "./batchFormat.ts";
 import type { BatchAttachments } from "./batchWriter.ts";
 import type { CauseSlots } from "./numbering.ts";
@@ -279,7 +279,8 @@ function takeFragment(message: Message, addresses: PeerAddresses): Fragment {
 }
 
 function takeTrace(message: Message): string {
-  const trace = takeAscii(message, TRACE_LENGTH);
+  const length = takeUint16(message);
+  const trace = length <= LONGEST_TRACE ? takeAscii(message, length) : undefined;
   if (trace === undefined || !TRACE_CONTEXT.test(trace)) throw new FrameError("a malformed trace context");
   return trace;
 }

@@ -62,7 +62,7 @@ export class PendingCall extends ExtendedMessage {
   }
 
   startSpan(spans: Spans): void {
-    const span = spans.startCall(this.destination.role, this.route.message);
+    const span = spans.startCall(this.destination.role, this.route.message, this.completion === "reply");
     this.#traced = { span, spans };
     this.trace = spans.traceOf(span);
   }

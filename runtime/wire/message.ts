@@ -60,7 +60,7 @@ export interface Extensions {
   readonly expires?: number | undefined;
   /** Present if the message has arrived from another process. */
   readonly caller?: Caller | undefined;
-  /** The span that sent the message, as `<trace id>-<span id>`. Present only in sampled traces. */
+  /** The span that sent the message, as `<trace id>-<span id>[-<tracestate>]`. Present only in sampled traces. */
   readonly trace?: string | undefined;
   /** Present only in an embedded system that calls the application back. A reply has none. */
   readonly cause?: Cause | undefined;

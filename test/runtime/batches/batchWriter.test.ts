@@ -64,7 +64,9 @@ const extensions = {
   ask: optional(fc.record({ component: uint16, partition: uint16, id })),
   expires: optional(fc.constantFrom(0, 1e9, Infinity)),
   fragment: optional(fragment),
-  trace: optional(fc.constant(`${"0a".repeat(16)}-${"f9".repeat(8)}`)),
+  trace: optional(
+    fc.constantFrom("", "-a=1", `-${"a".repeat(512)}`).map((state) => `${"0a".repeat(16)}-${"f9".repeat(8)}${state}`),
+  ),
 };
 const forward = {
   destination: fc.constant(clerk),

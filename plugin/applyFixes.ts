@@ -4,7 +4,7 @@ import { textsOf, withEdits } from "./frontend/project/withEdits.ts";
 import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
 import { cancellationOf, type CompileOptions } from "./compileOptions.ts";
 import type { CompileResult } from "./compileResult.ts";
-import { compileProject } from "./pipeline.ts";
+import { compileForThreads } from "./compileForThreads.ts";
 import { fixChecker, isOfLanguage, type Compile } from "./fixes/checkFix.ts";
 
 /** Bounds a run, in case two fixes undo each other. */
@@ -41,10 +41,10 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
   // The analysis is the same with and without these lists, so their fixes need none.
   let hasChanged = true;
   while (hasChanged) hasChanged = applyNext(validateParameterLists(open), validateParameterLists);
-  const diagnose: Compile = (edited) => compileProject(edited, cancellationOf(options)).diagnostics;
+  const diagnose: Compile = (edited) => compileForThreads(edited, cancellationOf(options)).diagnostics;
   let result: CompileResult;
   do {
-    result = compileProject(open, { ...options, fixes: true });
+    result = compileForThreads(open, { ...options, fixes: true });
     hasChanged = applyNext(result.diagnostics, diagnose);
   } while (hasChanged);
   const changed = [...textsOf(open)].flatMap(([path, text]) => {

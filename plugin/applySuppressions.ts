@@ -10,11 +10,21 @@ import { textsOf } from "./frontend/project/withEdits.ts";
 /**
  * Applies suppression comments, and offers one for each warning and hint. Emission reports only errors, so it can run
  * later.
+ *
+ * @param options.mayBeUnused True if a comment may concern a pass that has not run.
  */
-export function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
+export function applySuppressions(
+  open: OpenProject,
+  diagnostics: readonly Diagnostic[],
+  { mayBeUnused = false } = {},
+): readonly Diagnostic[] {
   const offered = diagnostics.map((diagnostic) => offerDisabling(open, diagnostic));
   const texts = textsOf(open);
-  return applyDisablingComments(offered, readDisablingComments(open, diagnostics)).map((diagnostic) => ({
+  const comments = readDisablingComments(open, diagnostics).map((comment) => ({
+    ...comment,
+    own: comment.own && !mayBeUnused,
+  }));
+  return applyDisablingComments(offered, comments).map((diagnostic) => ({
     ...diagnostic,
     fixes: diagnostic.fixes.map((fix) => withLineEndings(fix, texts)),
   }));

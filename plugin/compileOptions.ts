@@ -1,8 +1,9 @@
 /** The options of a compilation, and the hooks through which a caller watches or cancels its passes. */
 
-/** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
+/** The names of the passes, in order. `provePlain` runs only for services, and `inferRewrites` only with {@link CompileOptions.explore}. */
 export const PASSES = [
   "openProject",
+  "provePlain",
   "readProtocol",
   "validateLanguage",
   "readPlans",

@@ -8,6 +8,7 @@ import { rootOfDiagnostics } from "./frontend/project/openProject.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
+import type { ServiceVerdict } from "./model/serviceVerdict.ts";
 
 /** The result of {@link compile}. */
 export interface CompileResult {
@@ -17,6 +18,8 @@ export interface CompileResult {
   readonly folder: string;
   /** The model of the roles, their state and their handlers. */
   readonly protocol: Protocol;
+  /** How each service runs on threads. {@link protocol} lacks those that run nowhere else. */
+  readonly services?: readonly ServiceVerdict[] | undefined;
   /** The requests in the plan file, one per role. */
   readonly plans: readonly RequestedPlan[];
   /** The components and their proofs. A role whose plan is refused has one unchanged component. */

@@ -8,11 +8,13 @@ import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import { emitManifest, identifyInputs, runsUnlistedCode } from "./emit/emitManifest.ts";
+import { emitThreadsOnly } from "./emit/emitServices.ts";
 import { listParts } from "./emit/listParts.ts";
 import { ProgramSources } from "./emit/source/sources.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
 import { packageImports } from "./emit/packageImports.ts";
-import { defaultEnding } from "./emit/text/specifiers.ts";
+import { defaultEnding, importEnding } from "./emit/text/specifiers.ts";
+import type { ImportContext } from "./emit/valueImports.ts";
 import type { OpenProject } from "./frontend/project/openProject.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
 import { analyseProject } from "./frontend/read/analyseRoles.ts";
@@ -22,6 +24,7 @@ import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { OUTPUT_FOLDER } from "./loader/findSources.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
+import { provedAmong, type ProvedService } from "./model/serviceVerdict.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { isForced, timer, type CompileOptions } from "./compileOptions.ts";
 import type { CompileResult } from "./compileResult.ts";
@@ -39,60 +42,87 @@ export function outputIndex(folder: string, exists?: (path: string) => boolean):
 /** Adds the schema and the generated files to a result, or the errors from generating them. */
 export function generateOutput(open: OpenProject, result: CompileResult, options: CompileOptions): CompileResult {
   const { protocol, plans, rewrite, diagnostics } = result;
+  const plain = provedAmong(result.services);
+  if (protocol.roles.length === 0 && plain.length > 0) {
+    const emitted = reportingErrors(() => ({ files: emitOnlyPlain(open, protocol, plain), diagnostics: [] }));
+    return { ...result, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
+  }
   // The emitter consults the analysis, which must not be coarser than the one that has proved the plan.
   if (!hasSummaries(result)) analyseProject(open, { precision: "precise" });
   const schema = deriveSchema(open, protocol, relianceOf(rewrite), isForced(options));
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
-  const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
+  const applied = plans.length === 0 ? { ...rewrite, roles: [] } : rewrite;
+  const emitted = reportingErrors(() => emit(open, { protocol, rewrite: applied, schema, plain }, options));
   return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
 }
 
-function emit(
-  open: OpenProject,
-  protocol: Protocol,
-  rewrite: Rewrite,
-  schema: ProtocolSchema,
-  options: CompileOptions,
-): { readonly files: readonly EmittedFile[]; readonly diagnostics: readonly Diagnostic[] } {
-  const timed = timer(options);
-  const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
-  const ending = defaultEnding(open.program.getCompilerOptions(), open.plan, open.folder);
-  const viaPackage = packageImports(open, folder);
-  const inputs = identifyInputs(open, protocol, folder, listParts(protocol, rewrite, schema, new ProgramSources(open)));
+type Emitted = Pick<CompileResult, "files" | "diagnostics">;
+
+interface Subject {
+  readonly protocol: Protocol;
+  readonly rewrite: Rewrite;
+  readonly schema: ProtocolSchema;
+  readonly plain: readonly ProvedService[];
+}
+
+function reportingErrors(run: () => Emitted): Emitted {
   try {
-    let files = timed("emitComponents", () =>
-      emitComponents(open, protocol, rewrite, {
-        folder,
-        ending,
-        viaPackage,
-        schema,
-        builtFrom: inputs?.sources,
-        messages: digestMessageTypes(schema),
-        checksOwnership: options.forceUnsafe !== true,
-        isProven: !isForced(options),
-      }),
-    );
-    const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
-    const check = (): readonly EmittedError[] =>
-      checkEmitted(open, files, { protocol, rewrite, folder, isProven: !isForced(options) });
-    let errors = skipsCheck ? [] : timed("checkEmitted", check);
-    // Each round restores one more level of a path such as `m.user.nick`.
-    for (let round = 0; round < 8 && errors.some(({ code }) => code !== undefined); round += 1) {
-      const restored = restoreNarrowing(open, files, errors);
-      if (restored === undefined) break;
-      files = restored;
-      errors = check();
-    }
-    const reported = options.allowsMissingPackage === true && errors.some(isMissingPackage) ? [] : errors;
-    const manifest = inputs === undefined ? [] : [emitManifest(inputs, files, runsUnlistedCode(protocol, schema))];
-    return {
-      files: errors.length === 0 ? [...files, ...manifest] : [],
-      diagnostics: describeEmittedErrors(open, reported),
-    };
+    return run();
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
     return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };
   }
+}
+
+function importContextOf(open: OpenProject): ImportContext {
+  const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
+  const ending = defaultEnding(open.program.getCompilerOptions(), open.plan, open.folder);
+  return { folder, ending, viaPackage: packageImports(open, folder) };
+}
+
+function emitOnlyPlain(open: OpenProject, protocol: Protocol, services: readonly ProvedService[]): Emitted["files"] {
+  const context = importContextOf(open);
+  const inputs = identifyInputs(open, protocol, context.folder, [], services);
+  const ending = importEnding(protocol, context.ending);
+  const file = emitThreadsOnly({ services, root: open.root }, inputs?.sources, { ...context, ending });
+  return inputs === undefined ? [file] : [file, emitManifest(inputs, [file], false)];
+}
+
+function emit(open: OpenProject, { protocol, rewrite, schema, plain }: Subject, options: CompileOptions): Emitted {
+  const timed = timer(options);
+  const { folder, ending, viaPackage } = importContextOf(open);
+  const parts = listParts(protocol, rewrite, schema, new ProgramSources(open));
+  const inputs = identifyInputs(open, protocol, folder, parts, plain);
+  let files = timed("emitComponents", () =>
+    emitComponents(open, protocol, rewrite, {
+      folder,
+      ending,
+      viaPackage,
+      schema,
+      plain,
+      builtFrom: inputs?.sources,
+      messages: digestMessageTypes(schema),
+      checksOwnership: options.forceUnsafe !== true,
+      isProven: !isForced(options),
+    }),
+  );
+  const skipsCheck = rewrite.roles.length === 0 || options.typeCheckOutput === false;
+  const check = (): readonly EmittedError[] =>
+    checkEmitted(open, files, { protocol, rewrite, folder, isProven: !isForced(options) });
+  let errors = skipsCheck ? [] : timed("checkEmitted", check);
+  // Each round restores one more level of a path such as `m.user.nick`.
+  for (let round = 0; round < 8 && errors.some(({ code }) => code !== undefined); round += 1) {
+    const restored = restoreNarrowing(open, files, errors);
+    if (restored === undefined) break;
+    files = restored;
+    errors = check();
+  }
+  const reported = options.allowsMissingPackage === true && errors.some(isMissingPackage) ? [] : errors;
+  const manifest = inputs === undefined ? [] : [emitManifest(inputs, files, runsUnlistedCode(protocol, schema))];
+  return {
+    files: errors.length === 0 ? [...files, ...manifest] : [],
+    diagnostics: describeEmittedErrors(open, reported),
+  };
 }
 
 function isMissingPackage({ code, message }: EmittedError): boolean {

@@ -6,7 +6,7 @@
  */
 export type { CompileOptions } from "./compileOptions.ts";
 export type { CompileResult } from "./compileResult.ts";
-export { compile } from "./pipeline.ts";
+export { compile } from "./compile.ts";
 export type { Code } from "./diagnostics/catalog.ts";
 export type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
 export type { EmittedFile } from "./emit/text/emittedFile.ts";

@@ -4,7 +4,7 @@ export { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
 export { type FixResult, applyFixes } from "./applyFixes.ts";
 export { type PlannedComponent, type RolePlanSummary, describePlan, printKey } from "./describe/describePlan.ts";
-export { describeServices } from "./describe/describeServices.ts";
+export { describeServices, describeThreadsOnly } from "./describe/describeServices.ts";
 export { type RefusalSummary, describeRewrites, refusalsOf } from "./describe/describeRewrites.ts";
 export {
   type FieldDescription,
@@ -62,7 +62,12 @@ export { importOf } from "./frontend/inPlace/compiledPure.ts";
 export { configurationOf, locateApplication, openApplication } from "./frontend/inPlace/application.ts";
 export { type CompileResult, emptyResult } from "./compileResult.ts";
 export { OUTPUT_FOLDER, outputIndex } from "./generateOutput.ts";
-export { compile, compileProject, withFixes } from "./pipeline.ts";
+export { compile } from "./compile.ts";
+export { compileForThreads } from "./compileForThreads.ts";
+export { type ProvedService, provedAmong } from "./model/serviceVerdict.ts";
+export { compileProject, withFixes } from "./pipeline.ts";
+export { withoutServices } from "./frontend/project/withoutServices.ts";
+export { withClusters } from "./withClusters.ts";
 export type { KeyOptions, RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";
 export {

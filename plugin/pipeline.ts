@@ -7,7 +7,7 @@ import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { explainExceededLimit } from "./frontend/explainExceededLimit.ts";
-import { openProject, type OpenProject } from "./frontend/project/openProject.ts";
+import type { OpenProject } from "./frontend/project/project.ts";
 import { firstTypeErrors } from "./frontend/unreadableCode.ts";
 import { watchAnalysis } from "./frontend/offerIsolation.ts";
 import { readPlans } from "./frontend/read/readPlans.ts";
@@ -63,32 +63,19 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
     const settings = checkPackageSettings(open);
     if (settings.length > 0) return { ...result, diagnostics: [...result.diagnostics, ...settings] };
   }
+  return emitOutput(open, result, options);
+}
+
+/** Runs the passes `emitComponents` and `checkEmitted`. */
+export function emitOutput(open: OpenProject, result: CompileResult, options: CompileOptions): CompileResult {
   const complete = generateOutput(open, result, options);
-  return needsPrecision(complete, options) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;
+  if (!needsPrecision(complete, options)) return complete;
+  const precisely = { ...options, emit: false, precise: true };
+  const again = { ...runPasses(open, precisely), ...(result.services && { services: result.services }) };
+  return again.diagnostics.some(isError) && !isForced(options) ? again : generateOutput(open, again, precisely);
 }
 
-/**
- * Compiles the protocol in a folder, without writing any file. Problems in the protocol or its plan are returned as
- * diagnostics.
- *
- * @param folder The folder that contains the protocol and its optional `riven.plan.ts`.
- * @example
- * ```ts
- * import { compile } from "riven/compiler";
- *
- * const { diagnostics, files } = compile("protocols/voting");
- * for (const { code, message } of diagnostics) console.log(code, message);
- * console.log(files.map(({ path }) => path));
- * ```
- */
-export function compile(folder: string, options: CompileOptions = {}): CompileResult {
-  const pass = timer(options);
-  const opened = pass("openProject", () => openProject(folder));
-  if (opened.diagnostics !== undefined) return emptyResult(folder, opened.diagnostics);
-  return compileProject(opened.project, options);
-}
-
-/** Compiles a project that is already open. */
+/** Compiles a project that is already open. It takes no service for a plain one, as `compileForThreads` would. */
 export function compileProject(open: OpenProject, options: CompileOptions = {}): CompileResult {
   const watch = options.whenSlow && watchAnalysis(open, options.whenSlow);
   const beforeHandler = (name: string): void => {
@@ -107,13 +94,18 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
 }
 
 /** Searches for fixes for the diagnostics of a result, and attaches those that work. */
-export function withFixes(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
+export function withFixes(
+  open: OpenProject,
+  result: CompileResult,
+  options: CompileOptions = {},
+  compile = compileProject,
+): CompileResult {
   if (result.diagnostics.length === 0) return result;
   const again = (edited: OpenProject): readonly Diagnostic[] => {
     options.beforeFix?.();
     reuseAnalysis(open, edited);
     // If the result has needed precision, the edited protocol most likely needs it too.
-    return compileProject(edited, { ...cancellationOf(options), precise: !hasSummaries(result) }).diagnostics;
+    return compile(edited, { ...cancellationOf(options), precise: !hasSummaries(result) }).diagnostics;
   };
   const diagnostics = withoutBrokenFixes(open, result.diagnostics, options.hasTime);
   return { ...result, diagnostics: offerFixes(open, diagnostics, result, again, undefined, options.hasTime) };

@@ -1,26 +1,79 @@
+import type { KeyTerm, PlainRoute } from "../../decorators/plainService.ts";
 import { list } from "../analysis/quote.ts";
 import { rotates, type Rewrite } from "../model/component.ts";
-import { findRole, type Protocol } from "../model/protocol.ts";
+import { findRole, type Protocol, type Role } from "../model/protocol.ts";
+import { provedAmong, type ProvedService, type ServiceVerdict } from "../model/serviceVerdict.ts";
 import { printKey } from "./describePlan.ts";
 
-/** Returns one sentence for each service, with the key that partitions it: `Visits is partitioned by page.` */
-export function describeServices(protocol: Protocol, { roles }: Rewrite): readonly string[] {
-  const components = roles.flatMap((role) =>
-    findRole(protocol, role.role)?.isService === true ? role.components : [],
+interface Described {
+  readonly protocol: Protocol;
+  readonly rewrite: Rewrite;
+  readonly services?: readonly ServiceVerdict[] | undefined;
+}
+
+/** Returns a paragraph for each service, with the key that partitions it: `Visits is partitioned by page. It runs plain.` */
+export function describeServices({ protocol, rewrite, services = [] }: Described): readonly string[] {
+  return services.map((service) => {
+    if (service.plain !== undefined) return describePlain(service);
+    const sentences = describeHosted(service.name, protocol, rewrite);
+    const subject = sentences.length === 0 ? service.name : "It";
+    return [...sentences, `${subject} does not run plain: ${service.reason}.`].join(" ");
+  });
+}
+
+export function describeThreadsOnly(services: Described["services"]): readonly string[] {
+  return provedAmong(services).flatMap(({ name, threadsOnly }) =>
+    threadsOnly === undefined ? [] : [`${name} runs on threads only. No cluster can run it: ${threadsOnly}.`],
   );
+}
+
+export function describePlain({ name, plain, promised, computedAhead }: ProvedService): string {
+  const routes = Object.entries(plain.methods).map(([method, { route }]) => ({ method, route }));
+  const methodsWith = (...kinds: readonly PlainRoute["kind"][]): readonly string[] =>
+    routes.flatMap(({ method, route }) => (kinds.includes(route.kind) ? [method] : []));
+  const keys = routes.flatMap(({ method, route }) =>
+    route.kind === "key" ? [[method, printTerm(route.key)] as const] : [],
+  );
+  const promise = `Its \`isolated\` promises that no key affects another, and the application none, through ${list(promised)}.`;
+  const runs = ["It runs plain.", ...(promised.length === 0 ? [] : [promise])];
+  if (plain.isWhole === true) return [describeWhole(name, computedAhead), ...runs].join(" ");
+  const [inTurn, spanning] = [methodsWith("any"), methodsWith("gather", "concatenate", "each")];
+  return [
+    keys.length === 0 ? `${name} has no key.` : describeKeys(name, keys),
+    ...(inTurn.length === 0 ? [] : [`The threads take ${list(inTurn)} in turn.`]),
+    ...(spanning.length === 0 ? [] : [`All threads take part in ${list(spanning)}.`]),
+    ...runs,
+  ].join(" ");
+}
+
+function describeWhole(name: string, predictors: Role["computedAhead"] = []): string {
+  const functions = new Set(predictors.flatMap((predictor) => predictor.functions));
+  const predicted = functions.size === 0 ? "" : `, with predictors for ${list([...functions])}`;
+  return `${name} runs whole on one thread${predicted}.`;
+}
+
+function printTerm(term: KeyTerm): string {
+  if ("path" in term) return term.path.join(".");
+  return `\`${term.join.map((part) => (typeof part === "string" ? part : `\${${printTerm(part)}}`)).join("")}\``;
+}
+
+function describeKeys(name: string, keys: readonly (readonly [method: string, key: string])[]): string {
+  const methodsByKey = Map.groupBy(keys, ([, key]) => key);
+  const parts = [...methodsByKey].map(([key, methods]) =>
+    methodsByKey.size === 1 ? key : `${key} in ${list(methods.map(([method]) => method))}`,
+  );
+  return `${name} is partitioned by ${parts.join(", and by ")}.`;
+}
+
+/** Describes the interpreter's verdict, in one sentence or none. */
+export function describeHosted(name: string, protocol: Protocol, { roles }: Rewrite): readonly string[] {
+  const components = roles.flatMap((role) => (role.role === name ? role.components : []));
   return components.flatMap((component) => {
     const { computedAhead } = findRole(protocol, component.role) ?? {};
-    if (computedAhead !== undefined) {
-      const functions = new Set(computedAhead.flatMap((predictor) => predictor.functions));
-      const predicted = functions.size === 0 ? "" : `, with predictors for ${list([...functions])}`;
-      return [`${component.role} runs whole on one thread${predicted}.`];
-    }
-    const methodsByKey = Map.groupBy(Object.entries(component.partitioning?.keys ?? {}), ([method, key]) =>
-      printKey(key, rotates(component, method)),
+    if (computedAhead !== undefined) return [describeWhole(name, computedAhead)];
+    const keys = Object.entries(component.partitioning?.keys ?? {}).map(
+      ([method, key]) => [method, printKey(key, rotates(component, method))] as const,
     );
-    const keys = [...methodsByKey].map(([key, methods]) =>
-      methodsByKey.size === 1 ? key : `${key} in ${list(methods.map(([method]) => method))}`,
-    );
-    return keys.length === 0 ? [] : [`${component.role} is partitioned by ${keys.join(", and by ")}.`];
+    return keys.length === 0 ? [] : [describeKeys(name, keys)];
   });
 }

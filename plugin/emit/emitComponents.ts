@@ -3,6 +3,7 @@ import type { OpenProject } from "../frontend/project/project.ts";
 import { analyseProject } from "../frontend/read/analyseRoles.ts";
 import { isRewritten, withoutFronts, type Component, type Rewrite } from "../model/component.ts";
 import { classRoles, findRole, type Protocol, type Role } from "../model/protocol.ts";
+import type { ProvedService } from "../model/serviceVerdict.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { assertListed, emitConstants } from "./emitConstants.ts";
@@ -36,6 +37,7 @@ import { emitFront } from "./emitFront.ts";
  * @param options.isProven False for a forced rewrite, whose components may differ from their role.
  * @param options.schema Written to `schema.ts` and exported from `index.ts`.
  * @param options.builtFrom Written to `schema.ts`.
+ * @param options.plain Written to `service.ts`.
  * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
 export function emitComponents(
@@ -51,6 +53,7 @@ export function emitComponents(
     readonly schema?: ProtocolSchema;
     readonly builtFrom?: BuiltSources | undefined;
     readonly viaPackage?: ViaPackage;
+    readonly plain?: readonly ProvedService[];
   },
 ): readonly EmittedFile[] {
   const folder = options.folder.replace(/\/+$/, "");
@@ -113,7 +116,8 @@ export function emitComponents(
     const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
     if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
     const exported = constants.filter(({ isExported }) => isExported);
-    return emitServices(protocol, { constants: exported, errors, inputs }, context);
+    const plain = { services: options.plain ?? [], root: open.root };
+    return emitServices(protocol, { constants: exported, errors, inputs, plain }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),

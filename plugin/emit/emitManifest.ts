@@ -11,12 +11,15 @@ import { isProjectImport } from "../frontend/syntax/source/isProjectImport.ts";
 import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import { withBaseConfigs } from "../link/configurations.ts";
 import type { Protocol } from "../model/protocol.ts";
+import type { ProvedService } from "../model/serviceVerdict.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface BuildInputs {
   readonly manifest: Manifest;
   /** The reference to the manifest that `schema.ts` holds. */
   readonly sources: BuiltSources;
+  /** The names of the plain services. */
+  readonly plain: readonly string[];
 }
 
 /**
@@ -29,10 +32,12 @@ export function identifyInputs(
   { roles }: Protocol,
   folder: string,
   parts: BuildManifest["parts"],
+  plain: readonly ProvedService[] = [],
 ): BuildInputs | undefined {
   if (!existsSync(open.folder)) return undefined;
   const pathOf = (file: string): string => relativePath(posix.join(open.root, folder), file);
-  const sources = roles.flatMap(({ file }) => open.fileAt(posix.join(open.root, file)) ?? []);
+  const declaring = [...roles, ...plain.map(({ span }) => span)].map(({ file }) => posix.join(open.root, file));
+  const sources = [...declaring, ...plain.flatMap(({ inputs }) => inputs)].flatMap((path) => open.fileAt(path) ?? []);
   const follows = (specifier: string, file: string): boolean =>
     isProjectImport(specifier, file) && !relativePath(open.root, file).startsWith(`${folder}/`);
   const modules = [...modulesReached({ ...open, sources }, follows).keys()];
@@ -46,11 +51,12 @@ export function identifyInputs(
   return {
     manifest,
     sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)), parts },
+    plain: plain.map(({ name }) => name),
   };
 }
 
 export function emitManifest(
-  { manifest, sources }: BuildInputs,
+  { manifest, sources, plain }: BuildInputs,
   files: readonly EmittedFile[],
   isOpen: boolean,
 ): EmittedFile {
@@ -60,6 +66,7 @@ export function emitManifest(
     ...manifest,
     parts: sources.parts,
     ...(isOpen && { runsUnlistedCode: true }),
+    ...(plain.length > 0 && { plain }),
     outputs,
   };
   return { path: `${sources.folder}/${MANIFEST_FILE}`, text: `${JSON.stringify(whole, undefined, 2)}\n` };

@@ -3,16 +3,11 @@ import { pathToFileURL } from "node:url";
 import type { PlainService, TopLevel } from "../../decorators/plainService.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import { cached } from "../model/lookUp.ts";
+import type { ModuleExport } from "../model/plainVerdict.ts";
 import { LINE_WIDTH } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
 import { Expression, printJson } from "./text/json.ts";
 import { printAccess, printPropertyName } from "./text/names.ts";
-
-interface ModuleExport {
-  readonly name: string;
-  readonly path?: string;
-  readonly package?: string;
-}
 
 /** Imports an export, and returns its local name. */
 type Refer = (value: ModuleExport, preferred: string) => string;

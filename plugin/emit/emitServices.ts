@@ -1,19 +1,26 @@
 import { ts } from "ts-morph";
+import type { BuiltSources } from "../../decorators/schema.ts";
 import type { Loading } from "../core/declarations.ts";
 import { baseOf } from "../frontend/desugar/nodes.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import { unwrapped } from "../frontend/syntax/references.ts";
+import { relativePath } from "../frontend/syntax/source/relativePath.ts";
+import type { ModuleExport } from "../model/plainVerdict.ts";
 import type { Protocol } from "../model/protocol.ts";
+import type { ProvedService } from "../model/serviceVerdict.ts";
 import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
+import { printPlainServices } from "./emitPlain.ts";
 import { hasJournals } from "./listParts.ts";
 import { exportedName, printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { isConstant } from "./source/exposure.ts";
-import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
+import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
+import { printJson } from "./text/json.ts";
 import { printTableKey } from "./text/names.ts";
-import { ValueImports } from "./valueImports.ts";
+import { specifierOf } from "./text/specifiers.ts";
+import { ValueImports, type ImportContext } from "./valueImports.ts";
 
 interface Content {
   /** The exported ones. */
@@ -22,7 +29,16 @@ interface Content {
   readonly errors: ReadonlyMap<string, ts.ClassDeclaration>;
   /** Present under `experimentalDecorators`. */
   readonly inputs: InputClasses | undefined;
+  readonly plain: PlainContent;
 }
+
+export interface PlainContent {
+  readonly services: readonly ProvedService[];
+  /** The absolute path of the project's root. */
+  readonly root: string;
+}
+
+const SUMMARY = [["What `service()` needs in order to call the partitions."]];
 
 /**
  * Emits `service.ts`, which is what the application's thread loads of a folder with services; see `BuiltServices`. It
@@ -30,7 +46,7 @@ interface Content {
  */
 export function emitServices(
   protocol: Protocol,
-  { constants, errors, inputs }: Content,
+  { constants, errors, inputs, plain }: Content,
   context: OutputContext & { readonly loading: Loading },
 ): EmittedFile {
   const { folder, sources } = context;
@@ -56,9 +72,10 @@ export function emitServices(
   const schema = inputs?.unloaded.length
     ? `schema: { ...schema, ${printInputClasses([...inputs.loaded, ...inputs.unloaded], imports, sources)} }`
     : "schema";
+  const printed = printPlain(plain, imports, context);
   const body = [
     "const services: BuiltServices = {",
-    `  roles: [${services.map(({ local }) => local).join(", ")}],`,
+    `  roles: [${[...new Set([...services.map(({ local }) => local), ...printed.roles])].join(", ")}],`,
     ...(foreignBases.length === 0 ? [] : [`  foreignBases: [${foreignBases.join(", ")}],`]),
     ...(errorEntries.length === 0 ? [] : [`  errors: { ${errorEntries.join(", ")} },`]),
     ...(constantEntries.length === 0
@@ -68,13 +85,69 @@ export function emitServices(
     "  routing,",
     `  ${schema},`,
     "  sources: schema.sources,",
+    ...printed.properties,
     "};",
   ].join("\n");
-  const header = printHeader(filesOf(protocol), [["What `service()` needs in order to call the partitions."]]);
+  const header = printHeader(filesOf(protocol), SUMMARY);
   return {
     path: `${folder}/service${extension}`,
-    text: `${header}${imports.print()}\n${body}\n\nexport default services;\n`,
+    text: `${header}${printed.loading}${imports.print()}\n${body}\n\nexport default services;\n`,
   };
+}
+
+/** Emits the `service.ts` of a folder whose services all run on threads only. No other module lies beside it. */
+export function emitThreadsOnly(
+  plain: PlainContent,
+  sources: BuiltSources | undefined,
+  context: ImportContext,
+): EmittedFile {
+  const files = filesOfServices(plain);
+  const imports = new ValueImports("services", "BuiltServices", context);
+  const { loading, roles, properties } = printPlain(plain, imports, context);
+  const body = [
+    "const services: BuiltServices = {",
+    `  roles: [${roles.join(", ")}],`,
+    "  routing: { roles: {} },",
+    ...(sources === undefined ? [] : [`  sources: ${printJson(sources, "  ", LINE_WIDTH - "  sources: ,".length)},`]),
+    ...properties,
+    "};",
+  ].join("\n");
+  return {
+    path: `${context.folder}/service${files.every((file) => file.endsWith(".mts")) ? ".mts" : ".ts"}`,
+    text: `${printHeader(files.join(", "), SUMMARY)}${loading}${imports.print()}\n${body}\n\nexport default services;\n`,
+  };
+}
+
+interface PrintedPlain {
+  /** The statements that precede the imports. */
+  readonly loading: string;
+  readonly roles: readonly string[];
+  readonly properties: readonly string[];
+}
+
+function printPlain(content: PlainContent, imports: ValueImports, { folder, ending }: ImportContext): PrintedPlain {
+  const { services, root } = content;
+  if (services.length === 0) return { loading: "", roles: [], properties: [] };
+  const imported = new Set<string>();
+  const refer = ({ name, path = "", package: specifier }: ModuleExport, preferred: string): string => {
+    if (specifier !== undefined) return imports.addFromPackage(specifier, name, preferred);
+    imported.add(relativePath(root, path));
+    return imports.add(relativePath(root, path), name, preferred);
+  };
+  const roles = services.map(({ name, plain }) => refer(plain.role, name));
+  const table = printPlainServices(new Map(services.map(({ name, plain }) => [name, plain])), refer, printTableKey);
+  // A worker starts here, and the order in which a cycle of imports runs depends on the module that is imported first.
+  const own = filesOfServices(content);
+  const first = [...imported].every((file) => own.includes(file)) ? [] : own;
+  return {
+    loading: first.map((file) => `import ${JSON.stringify(specifierOf(file, folder, ending))};\n`).join(""),
+    roles,
+    properties: ["  // prettier-ignore", `  plain: ${table},`],
+  };
+}
+
+function filesOfServices({ services }: PlainContent): readonly string[] {
+  return [...new Set(services.map(({ span }) => span.file))].sort();
 }
 
 /**

@@ -4,14 +4,16 @@ import type { OutputContext } from "./outputClasses.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
 import { specifierOf } from "./text/specifiers.ts";
 
+export type ImportContext = Pick<OutputContext, "folder" | "ending" | "viaPackage">;
+
 /** The imports of a generated table. Two modules may export one name, so each value gets a local name of its own. */
 export class ValueImports {
   readonly #imports: Map<string, ImportedName>;
   readonly #declared: readonly string[];
-  readonly #context: OutputContext;
+  readonly #context: ImportContext;
 
   /** The table's module declares the constant `table`, with a type of `riven/runtime`. */
-  constructor(table: string, type: string, context: OutputContext) {
+  constructor(table: string, type: string, context: ImportContext) {
     this.#imports = new Map([[type, { specifier: "riven/runtime", name: type, local: type, typeOnly: true }]]);
     this.#declared = [table, "default"];
     this.#context = context;
@@ -24,7 +26,14 @@ export class ValueImports {
    */
   add(file: string, name: string, preferred = name): string {
     const { folder, ending, viaPackage } = this.#context;
-    const specifier = specifierOf(file, folder, ending);
+    return this.#import(specifierOf(file, folder, ending), name, preferred, viaPackage);
+  }
+
+  addFromPackage(specifier: string, name: string, preferred: string): string {
+    return this.#import(specifier, name, preferred, (imported) => imported);
+  }
+
+  #import(specifier: string, name: string, preferred: string, viaPackage: ImportContext["viaPackage"]): string {
     const key = `${specifier} ${name}`;
     const taken = new Set([...this.#declared, ...[...this.#imports.values()].map(({ local }) => local)]);
     const local = freshName([preferred, `${preferred}Component`], taken);

@@ -6,7 +6,7 @@
  * evaluated before it. Also, a rewrite is valid only for the protocol's full set of roles, which only a system can be
  * checked against.
  */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import MagicString from "magic-string";
 import { digestOfText } from "../../decorators/manifest.ts";
@@ -93,10 +93,16 @@ export function adaptationOf(text: string, file: string, options: AdaptOptions):
   return { folders, asWritten: system === undefined ? [] : asWritten, startsThreads, adapt };
 }
 
-/** Appended to a `schema.ts` that has just been built, so that the compiled program starts without its sources. */
-const SOURCES_ARE_CURRENT = "(schema as { sources?: unknown }).sources = undefined;\n";
-/** After an edit, plain `tsc --incremental` would replace the compiled protocol, and leave the compiled rewrite beside it. */
-const SOURCES_MAY_BE_ABSENT = "(schema.sources as { mayBeAbsent?: boolean }).mayBeAbsent = true;\n";
+/**
+ * Prints the ending of a module that has just been built, so that the compiled program starts without its sources.
+ *
+ * @param table The constant with the member `sources`.
+ */
+function printChecked(table: string, importsJavaScript: boolean): string {
+  // After an edit, plain `tsc --incremental` would replace the compiled protocol, and leave the compiled rewrite beside it.
+  if (importsJavaScript) return `(${table}.sources as { mayBeAbsent?: boolean }).mayBeAbsent = true;\n`;
+  return `(${table} as { sources?: unknown }).sources = undefined;\n`;
+}
 
 /** An application may import one of these modules before any system, so each starts a build too. */
 function adaptationOfGenerated(
@@ -104,8 +110,11 @@ function adaptationOfGenerated(
   file: string,
   { rewrite = true, importsJavaScript = false }: AdaptOptions,
 ): Adaptation {
-  const checked = importsJavaScript ? SOURCES_MAY_BE_ABSENT : SOURCES_ARE_CURRENT;
-  const ending = isNamed(basename(file), "schema.ts") ? checked : "";
+  const endingOf = ({ roles }: BuiltProtocol): string => {
+    if (isNamed(basename(file), "schema.ts")) return printChecked("schema", importsJavaScript);
+    const hasNoSchema = roles.length === 0 && isNamed(basename(file), "service.ts");
+    return hasNoSchema ? printChecked("services", importsJavaScript) : "";
+  };
   const folder = resolve(file, "../..");
   const isEntry =
     resolve(file) === resolve(outputIndex(folder)) ||
@@ -114,7 +123,11 @@ function adaptationOfGenerated(
   return {
     folders: builds ? [folder] : [],
     asWritten: [],
-    adapt: ([built]) => adaptGenerated(built?.isWritten === true ? readFileSync(file, "utf8") + ending : text, file),
+    adapt: ([built]) =>
+      adaptGenerated(
+        built?.isWritten === true && existsSync(file) ? readFileSync(file, "utf8") + endingOf(built) : text,
+        file,
+      ),
   };
 }
 
@@ -150,31 +163,47 @@ function addRewrites(
   schemas: readonly ProtocolSchema[],
   imports: AddedImports,
 ): void {
-  const protocols = built.map(({ folder, roles }) => {
-    const classes = roles.map(({ name, file }) => `${name}: ${imports.add(file)}.${name}`);
-    return `{ roles: { ${classes.join(", ")} }, rewritten: ${imports.add(outputIndex(folder))}.default }`;
-  });
+  // A service that runs on threads only has no rewrite.
+  const protocols = built
+    .filter(({ roles }) => roles.length > 0)
+    .map(({ folder, roles }) => {
+      const classes = roles.map(({ name, file }) => `${name}: ${imports.add(file)}.${name}`);
+      return `{ roles: { ${classes.join(", ")} }, rewritten: ${imports.add(outputIndex(folder))}.default }`;
+    });
   if (protocols.length + schemas.length === 0) return;
   code.update(imported.start, imported.end, "system as rivenSystem");
   code.append(systemWithRewrite(imported.local, protocols, schemas));
 }
 
-/** Returns the name of the function that supplies the program of a protocol's workers. The bundler's plugin appends it. */
-export function programFunction({ folder, root }: BuiltProtocol): string {
-  return `rivenProgram${digestOfText(relativePath(root, folder) + basename(root))}`;
+/**
+ * Returns the name of the function that supplies the program of a protocol's workers. The bundler's plugin appends it.
+ *
+ * @param plain The name of a plain service, which has a program of its own.
+ */
+export function programFunction({ folder, root }: BuiltProtocol, plain = ""): string {
+  return `rivenProgram${digestOfText(relativePath(root, folder) + basename(root) + plain)}`;
+}
+
+export function servicesModule({ outputs }: BuiltProtocol): string | undefined {
+  return outputs.find((path) => isNamed(basename(path), "service.ts"));
 }
 
 /** In a bundle, no class has a file of its own, beside which the runtime could find its build. */
 function printAttachments(built: readonly BuiltProtocol[], imports: AddedImports): string {
-  const calls = built.map((protocol) => {
-    const generated = protocol.outputs.find((path) => isNamed(basename(path), "service.ts"));
+  const calls = built.flatMap((protocol) => {
+    const generated = servicesModule(protocol);
     const program = `program: ${programFunction(protocol)}()`;
     if (generated === undefined) {
       const roles = protocol.roles.map(({ name, file }) => `${imports.add(file)}.${name}`);
       return `rivenAttachBuild([${roles.join(", ")}], { ${program} });`;
     }
     const services = `${imports.add(generated)}.default`;
-    return `rivenAttachBuild(${services}.roles ?? [], { services: ${services}, ${program} });`;
+    const ofPlain = protocol.plain.map(
+      ({ name }) =>
+        `rivenAttachBuild([${services}.plain![${JSON.stringify(name)}]!.role as never], { services: ${services}, program: ${programFunction(protocol, name)}() });`,
+    );
+    // A later call replaces the program that an earlier one has attached.
+    return [`rivenAttachBuild(${services}.roles ?? [], { services: ${services}, ${program} });`, ...ofPlain];
   });
   return calls.length === 0 ? "" : `import { attachBuild as rivenAttachBuild } from "riven/runtime";${calls.join("")}`;
 }

@@ -1,9 +1,9 @@
 /** Lists the modules to bind from the protocols' sources, because a module may be transformed before its build. */
 import { join, resolve } from "node:path";
-import { isCurrent, type Manifest } from "../../decorators/manifest.ts";
+import { isCurrent, type BuildManifest, type Manifest } from "../../decorators/manifest.ts";
 import { readText } from "../diagnostics/sourceFiles.ts";
 import { findProtocol } from "../editor/index.ts";
-import { OUTPUT_FOLDER, seemsToDeclareRole } from "../internal.ts";
+import { isNamed, OUTPUT_FOLDER, seemsToDeclareRole } from "../internal.ts";
 import { findSources } from "../loader/findSources.ts";
 import { bindsAll, maySimulate, needsBinding, type ListedModules } from "../loader/listedModules.ts";
 import type { BuiltProtocols } from "./builtProtocols.ts";
@@ -34,9 +34,9 @@ export class BoundModules {
     this.#manifests.clear();
     const sources = findSources(root);
     if (maySimulate(sources) || bindsAll(root, this.#read(sources))) return "all";
-    return [...this.#manifests].flatMap(([folder, { inputs }]) =>
-      Object.keys(inputs).map((path) => resolve(folder, path)),
-    );
+    return [...this.#manifests]
+      .filter(([, manifest]) => hasComponents(manifest))
+      .flatMap(([folder, { inputs }]) => Object.keys(inputs).map((path) => resolve(folder, path)));
   }
 
   /** Is lazy, because a protocol without a current build must be compiled. */
@@ -47,6 +47,11 @@ export class BoundModules {
       yield manifest;
     }
   }
+}
+
+/** Services that run on threads only have no `index.ts`, and no host that their modules could be bound to. */
+function hasComponents({ outputs }: Partial<BuildManifest>): boolean {
+  return outputs?.some((name) => isNamed(name, "index.ts")) ?? true;
 }
 
 function folderOfRoles(file: string): string | undefined {

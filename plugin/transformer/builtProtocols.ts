@@ -9,11 +9,18 @@ import {
   type InputFiles,
   isOfLanguage,
   OUTPUT_FOLDER,
+  provedAmong,
   readInputFiles,
   relativePath,
   schemaOfFolder,
   writeEmitted,
 } from "../internal.ts";
+
+export interface BuiltRole {
+  readonly name: string;
+  /** The absolute path of its module. */
+  readonly file: string;
+}
 
 export interface BuiltProtocol {
   /** Absolute path of the protocol's folder. */
@@ -23,8 +30,10 @@ export interface BuiltProtocol {
   readonly diagnostics: readonly Diagnostic[];
   /** False if an error prevented writing the output. */
   readonly isWritten: boolean;
-  /** The roles that are not external, each with the absolute path of its module. */
-  readonly roles: readonly { readonly name: string; readonly file: string }[];
+  /** The roles that are not external, without the services that run on threads only. */
+  readonly roles: readonly BuiltRole[];
+  /** The services that run plain. */
+  readonly plain: readonly BuiltRole[];
   /** Absolute paths of the input files. */
   readonly inputs: readonly string[];
   /** Absolute paths of the generated modules, if they are written. */
@@ -61,8 +70,9 @@ export class BuiltProtocols {
     const roles = protocol.roles.flatMap(({ name, file, external }) =>
       external ? [] : [{ name, file: join(root, file) }],
     );
+    const plain = provedAmong(compiled.services).map(({ name, span }) => ({ name, file: join(root, span.file) }));
     const outputs = files.flatMap(({ path }) => (isWritten && /\.m?ts$/.test(path) ? [join(root, path)] : []));
-    return { folder, root, diagnostics, isWritten, roles, outputs, inputs };
+    return { folder, root, diagnostics, isWritten, roles, plain, outputs, inputs };
   }
 
   /** Checks a protocol that runs as written. Its plan has no effect then, so only errors of the language count. */
@@ -70,7 +80,17 @@ export class BuiltProtocols {
     const { compiled, inputs } = this.#compile(folder);
     const diagnostics = compiled.diagnostics.filter((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic));
     const schema = compiled.schema ?? schemaOfFolder(folder);
-    return { folder, root: compiled.root, diagnostics, isWritten: false, roles: [], outputs: [], inputs, schema };
+    return {
+      folder,
+      root: compiled.root,
+      diagnostics,
+      isWritten: false,
+      roles: [],
+      plain: [],
+      outputs: [],
+      inputs,
+      schema,
+    };
   }
 
   /** Returns the manifest that a build would write, without writing it. A protocol with errors has none. */
@@ -86,6 +106,6 @@ export class BuiltProtocols {
     const inputs = readInputFiles(folder);
     this.#engine.changedOnDisk(changesBetween(this.#known.get(folder) ?? inputs, inputs));
     this.#known.set(folder, inputs);
-    return { compiled: this.#engine.check(folder), inputs: [...inputs.keys()] };
+    return { compiled: this.#engine.build(folder), inputs: [...inputs.keys()] };
   }
 }

@@ -11,15 +11,15 @@ import type {
 } from "unplugin";
 import type { Diagnostic } from "../diagnostics/index.ts";
 import { messageOf } from "../editor/index.ts";
-import { programFunction, TYPESCRIPT } from "./adaptationOf.ts";
+import { programFunction, servicesModule, TYPESCRIPT } from "./adaptationOf.ts";
 import type { BundlerOptions } from "./adaptModule.ts";
 import { BoundModules } from "./boundModules.ts";
-import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
+import type { BuiltProtocol, BuiltProtocols, BuiltRole } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
 import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
 import { nearestConfig, outputIndex } from "../internal.ts";
-import { packWorker } from "../link/linkWorker.ts";
+import { packWorker, type WorkerModules } from "../link/linkWorker.ts";
 import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
@@ -39,14 +39,13 @@ export function createBundlerPlugins(
 function attachRewrites(options: BundlerOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions {
   /** Vite's server and Vitest leave the sources where they are, so workers can load those. */
   let isServed = false;
-  function pack({ folder, root, roles }: BuiltProtocol): Promise<string> {
-    const modules = { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
-    return packWorker(modules, root, options.external ?? []);
+  async function printProgram(protocol: BuiltProtocol, plain: BuiltRole | undefined): Promise<string> {
+    const modules = isServed || !protocol.isWritten ? undefined : workerModules(protocol, plain);
+    const program = modules && (await packWorker(modules, protocol.root, options.external ?? []));
+    return `\nfunction ${programFunction(protocol, plain?.name)}() { return ${program === undefined ? "undefined" : `"${program}"`}; }\n`;
   }
-  async function printProgram(protocol: BuiltProtocol): Promise<string> {
-    const program = isServed || !protocol.isWritten ? "undefined" : `"${await pack(protocol)}"`;
-    return `\nfunction ${programFunction(protocol)}() { return ${program}; }\n`;
-  }
+  const printPrograms = (protocol: BuiltProtocol): Promise<string>[] =>
+    [undefined, ...protocol.plain].map((plain) => printProgram(protocol, plain));
   // Vitest shows the line of an error, but does not name its file.
   const omitsLocation = (): boolean => isServed || framework === "webpack" || framework === "rspack";
   /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
@@ -108,11 +107,24 @@ function attachRewrites(options: BundlerOptions, framework: Framework, protocols
           // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
           for (const error of errors) this.error(messageAt(error, root, omitsLocation()));
         }
-        const programs = startsThreads ? await Promise.all(built.map(printProgram)) : [];
+        const programs = startsThreads ? await Promise.all(built.flatMap(printPrograms)) : [];
         return loaded(file, code + programs.join(""), map);
       },
     },
   };
+}
+
+/** Lists the modules of a plain service's workers, or else those of all other roles, if there are any. */
+function workerModules(protocol: BuiltProtocol, service: BuiltRole | undefined): WorkerModules | undefined {
+  const { folder, roles, plain } = protocol;
+  if (service !== undefined) {
+    const module = servicesModule(protocol);
+    if (module === undefined) return undefined;
+    const modules = { roles: [service.file], rewritten: undefined, plain: { module, name: service.name } };
+    return modules;
+  }
+  if (roles.every((role) => plain.some(({ name }) => name === role.name))) return undefined;
+  return { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
 }
 
 /**

@@ -59,7 +59,7 @@ function prepareInPlace(text: string, file: string, { rewrite, external }: Adapt
     diagnostics: application.diagnostics as readonly Diagnostic[],
     inputs: Object.keys(manifest.inputs).filter((input) => manifest.inputs[input] !== ABSENT),
     // The rewrite is inside the module, so there are no files to import.
-    ...{ isWritten: false, roles: [], outputs: [] },
+    ...{ isWritten: false, roles: [], plain: [], outputs: [] },
   };
   return { code: module?.code ?? text, map: module?.map, built: [built], startsThreads: false };
 }

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { RequestedPlan } from "../../plugin/model/requestedPlan.ts";
-import { compile } from "../../plugin/pipeline.ts";
+import { compile } from "../../plugin/compile.ts";
 import { Workspace } from "../plugin/editor/lsp/editor.ts";
 import { installRiven } from "../plugin/editor/tsserver/installRiven.ts";
 import { openBundler } from "./bundler.ts";

@@ -5,7 +5,8 @@ import { Engine } from "../../plugin/editor/engine/engine.ts";
 import { effort, LARGE_ACTIVATION } from "../../plugin/core/memory/precision.ts";
 import type { CompileOptions } from "../../plugin/compileOptions.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
-import { compile, compileProject } from "../../plugin/pipeline.ts";
+import { compile } from "../../plugin/compile.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { serverFixture } from "../support/serverFixture.ts";
 

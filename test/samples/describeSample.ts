@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { withoutChecksum } from "../../plugin/emit/output/ownFiles.ts";
 import { Engine } from "../../plugin/editor/engine/engine.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
-import { compile } from "../../plugin/pipeline.ts";
+import { compile } from "../../plugin/compile.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";

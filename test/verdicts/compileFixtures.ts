@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import type { CompileOptions } from "../../plugin/compileOptions.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
-import { compile } from "../../plugin/pipeline.ts";
+import { compile } from "../../plugin/compile.ts";
 import { sourcesOf, type Fixture } from "../support/fixtures.ts";
 import { MAX_OPEN, openInMemory } from "../support/openInMemory.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";

@@ -6,18 +6,23 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
   type CompileOptions,
-  compileProject,
+  compileForThreads,
   type CompileResult,
   deriveSchema,
   emptyResult,
   openProject,
   type OpenProject,
+  provedAmong,
+  withClusters,
   withFixes,
 } from "../../plugin/internal.ts";
 import { openCompilationCache } from "./compilationCache.ts";
 
 export interface Compilation {
+  /** What `riven check` shows. */
   readonly result: CompileResult;
+  /** Returns what `riven build` writes. Only for a plain service does that take more work. */
+  readonly built: () => CompileResult;
   /** False if the folder holds no protocol that could be opened. The result then has only diagnostics. */
   readonly isOpen: boolean;
   /** Returns the diagnostics with the fixes that have been tested. */
@@ -44,17 +49,24 @@ export function compileCached(folder: string, options: Progress = {}): Compilati
   const compile = once(() => {
     const { diagnostics } = open();
     if (diagnostics !== undefined) return { result: emptyResult(folder, diagnostics), isOpen: false };
-    return { result: compileProject(project(), options), isOpen: true };
+    return { result: compileForThreads(project(), options), isOpen: true };
   });
   const { result, isOpen } = remember("result", compile);
   // The search for fixes needs the syntax trees and the analysis behind a result, which the cache does not keep.
-  const findFixes = (): readonly Diagnostic[] => withFixes(project(), compile().result, options).diagnostics;
+  const findFixes = (): readonly Diagnostic[] =>
+    withFixes(project(), compile().result, options, compileForThreads).diagnostics;
+  const built = once(() =>
+    provedAmong(result.services).length === 0
+      ? result
+      : remember("built", () => withClusters(project(), result, options)),
+  );
   return {
     result,
+    built,
     isOpen,
     diagnosticsWithFixes: () =>
       isOpen && result.diagnostics.length > 0 ? remember("fixes", findFixes, options.hasTime) : result.diagnostics,
-    schema: () => result.schema ?? remember("schema", () => deriveSchema(project(), result.protocol)),
+    schema: () => built().schema ?? remember("schema", () => deriveSchema(project(), built().protocol)),
   };
 }
 

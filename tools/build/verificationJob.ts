@@ -7,6 +7,7 @@ import {
   findModule,
   nearestConfig,
   outputIndex,
+  provedAmong,
   roleModules,
 } from "../../plugin/internal.ts";
 import type { Protocol } from "../../plugin/model/index.ts";
@@ -16,13 +17,21 @@ import type { VerificationJob } from "../verify/worker/job.ts";
 const BUDGET = { perHandler: 1500, min: 7500, max: 36_000 };
 const SHRINK_RUNS = 300;
 
-/** Returns undefined if the compilation has rewritten nothing. */
-export function jobForOutput(compiled: CompileResult): VerificationJob | undefined {
+/** Where the output is to run. On threads, a plain service uses none of its components. */
+export type Destination = "threads" | "cluster";
+
+/** Returns undefined if nothing that runs at the destination is rewritten. */
+export function jobForOutput(
+  compiled: CompileResult,
+  destination: Destination = "threads",
+): VerificationJob | undefined {
   const { root, folder, protocol, files, schema, plans } = compiled;
-  if (schema === undefined || plans.length === 0 || files.length === 0) return undefined;
+  const plain = destination === "threads" ? provedAmong(compiled.services).map(({ name }) => name) : [];
+  if (schema === undefined || plans.every(({ role }) => plain.includes(role)) || files.length === 0) return undefined;
+  const roles = Object.fromEntries(Object.entries(schema.roles).filter(([name]) => !plain.includes(name)));
   const overlay = Object.fromEntries(files.map(({ path, text }) => [join(root, path), text]));
   return {
-    ...jobFor(folder, deriveWorkload(folder, protocol, schema), roleModules(root, protocol)),
+    ...jobFor(folder, deriveWorkload(folder, protocol, { ...schema, roles }), roleModules(root, protocol)),
     rewrittenModule: outputIndex(folder, (path) => Object.hasOwn(overlay, path)),
     overlay,
     budget: buildBudget(protocol),

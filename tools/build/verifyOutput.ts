@@ -10,7 +10,7 @@ import type { UnstableRoute } from "../verify/worker/routingStability.ts";
 import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
 import { spawnVerifier } from "./spawnVerifier.ts";
 import { openCacheEntry } from "./verificationCache.ts";
-import { jobFor, jobForOutput } from "./verificationJob.ts";
+import { jobFor, jobForOutput, type Destination } from "./verificationJob.ts";
 
 const ROUTING_BUDGET = 1500;
 
@@ -27,8 +27,8 @@ export interface VerifiedOutput {
  *
  * @param onStart Called before the verifier starts, on a cache miss.
  */
-export function verifyOutput(compiled: CompileResult, onStart?: () => void): VerifiedOutput {
-  const job = jobForOutput(compiled);
+export function verifyOutput(compiled: CompileResult, onStart?: () => void, destination?: Destination): VerifiedOutput {
+  const job = jobForOutput(compiled, destination);
   if (job === undefined) return { diagnostics: [], cached: false };
   const entry = openCacheEntry(compiled.folder, job);
   const known = entry.pass;

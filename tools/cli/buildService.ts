@@ -11,7 +11,7 @@ import { describeVerdict } from "./verify/describeVerification.ts";
 export function buildService(module: string): void {
   const cwd = process.cwd();
   const log = (text: string): void => void process.stderr.write(`${text}\n`);
-  const { result } = compileCached(dirname(module), { whenSlow: log });
+  const result = compileCached(dirname(module), { whenSlow: log }).built();
   const { root, folder, files } = result;
   const verified = verifyOutput(result);
   const diagnostics = [...result.diagnostics, ...verified.diagnostics];

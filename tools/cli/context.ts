@@ -37,6 +37,7 @@ export interface Context {
 
 const ACTIVITIES: Readonly<Record<Pass, string>> = {
   openProject: "loading the project",
+  provePlain: "checking the keys",
   readProtocol: "analyzing the roles",
   validateLanguage: "checking the language rules",
   readPlans: "reading the plan",

@@ -33,6 +33,7 @@ import {
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { displayPath } from "./folder.ts";
 import type { Io } from "./io.ts";
+import { requireComponents, requireVerifiedComponents } from "./plainServices.ts";
 import { UsageError, withUsageErrors } from "../usageError.ts";
 
 /** Returns the absolute path of `run.ts`. */
@@ -80,6 +81,7 @@ export async function loadSystem(folder: string, io: Io, asWritten = false, work
   if (asWritten || isUnplanned) return { ...original, rewritten: undefined };
   const staleness = findStaleness(folder, compiled, io);
   if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
+  if (compiled !== undefined) requireVerifiedComponents(compiled, io);
   return { ...original, rewritten: await loadRewritten(folder, io) };
 }
 
@@ -115,6 +117,8 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
   const schema = compiled === undefined ? undefined : system.schema;
   const unread = system.roles.map(({ role }) => roleOf(role).name).find((name) => !roleSchemaOf(schema, name));
   if (unread === undefined) return;
+  if (compiled?.services?.some(({ name }) => name === unread) === true)
+    throw new UsageError(`${unread} runs on threads only.`, "Remove it from run.ts.");
   throw new UsageError(
     `The role ${unread} is not declared in ${path}, so Riven cannot check its input or its stored data.`,
     `Move the class to a module in ${path} other than run.ts, or move run.ts to the folder that declares it.`,
@@ -251,12 +255,14 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
  * @throws UsageError when the project cannot be opened for another reason, such as an invalid tsconfig.json.
  */
 function readSource(folder: string, io: Io): { source: ProtocolSource; compiled: CompileResult } | undefined {
-  const { result: compiled, isOpen, schema } = compileCached(folder);
+  const { built, isOpen, schema } = compileCached(folder);
+  const compiled = built();
   if (!isOpen) {
     const problem = compiled.diagnostics.find(({ code }) => code !== "RVN403");
     if (problem === undefined) return undefined;
     throw unreadableProtocol(displayPath(folder, io.cwd), problem);
   }
+  requireComponents(compiled, io);
   const { root, protocol } = compiled;
   return {
     source: { spec: deriveWorkload(folder, protocol, schema()), modules: roleModules(root, protocol) },

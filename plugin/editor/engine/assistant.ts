@@ -13,7 +13,7 @@ import { cached } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileOptions } from "../../compileOptions.ts";
 import type { CompileResult } from "../../compileResult.ts";
-import { compileProject } from "../../pipeline.ts";
+import { compileForThreads } from "../../compileForThreads.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { describeAt, type Hover } from "./describeAt.ts";
 import { Engine } from "./engine.ts";
@@ -230,7 +230,7 @@ export class Assistant {
       this.#engine.open(folder),
       result.diagnostics,
       result,
-      (edited) => compileProject(edited, this.#options()).diagnostics,
+      (edited) => compileForThreads(edited, this.#options()).diagnostics,
       (diagnostic) => requested.includes(diagnostic),
     );
     result.diagnostics.forEach((diagnostic, i) => {

@@ -1,8 +1,10 @@
 /** Builds the Markdown hover for a role, handler or field. */
 import { describeField, describeHandler } from "../../describe/describeRoles.ts";
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
+import { describePlain } from "../../describe/describeServices.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
+import { provedAmong } from "../../model/serviceVerdict.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../compileResult.ts";
 import type { Step } from "../../planner/steps.ts";
@@ -19,6 +21,8 @@ const REASONS_SHOWN = 3;
 
 export function describeAt(result: CompileResult, file: string, offset: number): Hover | undefined {
   const isHere = (span: Span): boolean => span.file === file && span.start <= offset && offset <= span.end;
+  const plain = provedAmong(result.services).find(({ nameSpan }) => isHere(nameSpan));
+  if (plain !== undefined) return { span: plain.nameSpan, markdown: describePlain(plain) };
   for (const role of result.protocol.roles) {
     const planned = describePlan(result.rewrite).find((summary) => summary.role === role.name)?.components ?? [];
     const toHover = (span: Span, parts: readonly string[]): Hover => ({

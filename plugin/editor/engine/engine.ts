@@ -8,7 +8,9 @@ import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import type { CompileOptions } from "../../compileOptions.ts";
 import { emptyResult, type CompileResult } from "../../compileResult.ts";
 import { hasSummaries } from "../../needsPrecision.ts";
-import { compileProject, withOutput } from "../../pipeline.ts";
+import { compileForThreads, withOutputForThreads } from "../../compileForThreads.ts";
+import { provedAmong } from "../../model/serviceVerdict.ts";
+import { withClusters } from "../../withClusters.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { compileInPlace } from "../../compileInPlace.ts";
 import { configurationOf } from "../../frontend/inPlace/application.ts";
@@ -23,12 +25,20 @@ interface Analysed {
   readonly reached: ReadonlySet<string> | undefined;
   /** True if the generated output has been checked too. */
   readonly isComplete: boolean;
+  /** The result with the output for clusters. */
+  readonly built?: CompileResult;
 }
 
 export class Engine {
   readonly #unsaved = new Map<string, string>();
   readonly #programs = new SharedPrograms(this.#unsaved);
   readonly #analysed = new Map<string, Analysed>();
+  readonly #compile: typeof compileForThreads;
+
+  /** @param compile With `compileProject`, every service is analysed as for a cluster. */
+  constructor(compile = compileForThreads) {
+    this.#compile = compile;
+  }
 
   /**
    * Returns the folder of the protocol that contains a file, if any.
@@ -97,8 +107,10 @@ export class Engine {
       this.#analysed.set(folder, { result, reached: undefined, isComplete: true });
       return result;
     }
-    const result = compileProject(opened.project, { ...options, emit: false });
-    this.#analysed.set(folder, { result, reached: filesReached(opened.project), isComplete: false });
+    const result = this.#compile(opened.project, { ...options, emit: false });
+    // The proof of a service reads the application too.
+    const reached = result.services === undefined ? filesReached(opened.project) : undefined;
+    this.#analysed.set(folder, { result, reached, isComplete: false });
     return result;
   }
 
@@ -109,9 +121,19 @@ export class Engine {
     if (known === undefined || known.isComplete) return analysed;
     const opened = this.#programs.open(folder);
     if (opened.diagnostics !== undefined) return analysed;
-    const result = withOutput(opened.project, analysed, options);
+    const result = withOutputForThreads(opened.project, analysed, options);
     this.#analysed.set(folder, { ...known, result, isComplete: true });
     return result;
+  }
+
+  /** Returns the result of `riven build`, before its tests. */
+  build(folder: string): CompileResult {
+    const checked = this.check(folder);
+    const known = this.#analysed.get(folder);
+    if (known === undefined || provedAmong(checked.services).length === 0) return checked;
+    const built = known.built ?? withClusters(this.open(folder), checked);
+    this.#analysed.set(folder, { ...known, built });
+    return built;
   }
 
   /**

@@ -66,6 +66,19 @@ const validators: readonly LanguageCheck[] = [
  * the analysis would not hold. A warning means that the role runs but may not be rewritable. A hint marks a likely bug.
  */
 export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
+  return runChecks(open, validators);
+}
+
+/**
+ * Returns the diagnostics about types, decorators and signatures, which need no analysis of the code. The proof of a
+ * plain service decides about a foreign base (RVN138).
+ */
+export function validateDeclarations(open: OpenProject): readonly Diagnostic[] {
+  const checks = [validateTypes, validateRoles, validateServices, validateDecorators, validateHandlers];
+  return runChecks(open, checks).filter(({ code }) => code !== "RVN138");
+}
+
+function runChecks(open: OpenProject, checks: readonly LanguageCheck[]): readonly Diagnostic[] {
   const { report, diagnostics } = new Reporter(open.root);
   const code = new SearchedCode(open);
   const roles = analysedRoles(open).map((role) => roleCode(role, code));
@@ -73,8 +86,19 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));
   const ask = open.cache?.ask ?? askAnew;
   const { checker } = open;
-  const check: Check = { open, checker, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
-  for (const validate of validators) validate(check);
+  const check: Check = {
+    open,
+    checker,
+    roles,
+    find,
+    get analysis() {
+      return analyseProject(open);
+    },
+    ask,
+    report,
+    diagnostics,
+  };
+  for (const validate of checks) validate(check);
   const isLive = diagnostics.some(({ code }) => OF_LIVE_CODE.has(code)) ? findLiveCode(check) : undefined;
   return diagnostics.filter(({ code, span }) => !OF_LIVE_CODE.has(code) || isLive?.(span)).toSorted(byLocation);
 }

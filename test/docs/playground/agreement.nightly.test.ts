@@ -3,7 +3,7 @@ import type { Files } from "../../../docs/playground/engine/api.ts";
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import { helpOf, labelOf, type Diagnostic, type Fix } from "../../../plugin/diagnostics/diagnostic.ts";
 import { readPage } from "../../../plugin/diagnostics/readPage.ts";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { describePicture } from "../../../tools/viz/picture/describePicture.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";

@@ -1,6 +1,6 @@
 /** The events and handles of a service that the abstract interpreter analyses, because it is durable or borrows. */
 import { handlesOf } from "../../../decorators/schemaTests.ts";
-import { describeServices } from "../../../plugin/describe/describeServices.ts";
+import { describeHosted } from "../../../plugin/describe/describeServices.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
@@ -23,7 +23,9 @@ function compile(members: string, options = "", top = "", base = "EventEmitter")
   const problems = result.diagnostics
     .filter(({ severity }) => severity === "error")
     .map(({ code, message, label, scenario, help }) => [code, message, label, ...scenario, help].join(" "));
-  const verdict = (problems.length > 0 ? problems : describeServices(result.protocol, result.rewrite)).join("\n");
+  const verdict = (problems.length > 0 ? problems : describeHosted("Rooms", result.protocol, result.rewrite)).join(
+    "\n",
+  );
   return { ...result, verdict, schema: result.schema?.roles["Rooms"] };
 }
 

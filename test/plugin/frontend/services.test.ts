@@ -1,4 +1,4 @@
-import { describeServices } from "../../../plugin/describe/describeServices.ts";
+import { describeHosted } from "../../../plugin/describe/describeServices.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
@@ -15,7 +15,7 @@ function check(top: string, step = "1", members = "", others: { readonly [path: 
   const { protocol, rewrite, diagnostics } = compileProject(open, { typeCheckOutput: false });
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   const lines = errors.map(({ code, message }) => `${code} ${message}`);
-  return (errors.length > 0 ? lines : describeServices(protocol, rewrite)).join("\n");
+  return (errors.length > 0 ? lines : describeHosted("Visits", protocol, rewrite)).join("\n");
 }
 
 const ACCEPTED = "Visits is partitioned by page.";
@@ -67,7 +67,7 @@ describe("a service with predictors", () => {
     const open = openInMemory({ "visits.ts": source });
     const { protocol, rewrite, diagnostics } = compileProject(open, { typeCheckOutput: false });
     const problems = diagnostics.map(({ code }) => code);
-    return (problems.length > 0 ? problems : describeServices(protocol, rewrite)).join(" ");
+    return (problems.length > 0 ? problems : describeHosted("Visits", protocol, rewrite)).join(" ");
   }
 
   const AHEAD = "ahead: { count: (page) => weigh(page) }";

@@ -1,7 +1,7 @@
 /** A file that does not type-check gets TypeScript's error at the author's line, and never one in a generated file. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
 const protocol = (heritage = "", imports = ""): string => `import { On, Role } from "riven"; ${imports}

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { hasGaps } from "../../../tools/cli/verify/renderReach.ts";
 import { writeEmitted } from "../../../plugin/emit/output/writeEmitted.ts";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { planRuns } from "../../../tools/verify/campaign/plannedRun.ts";
 import { deploy } from "../../../runtime/system/deploy.ts";

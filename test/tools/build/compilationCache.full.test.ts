@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { openCompilationCache } from "../../../tools/build/compilationCache.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { writeFiles } from "../../support/writeFiles.ts";

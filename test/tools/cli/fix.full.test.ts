@@ -16,7 +16,7 @@ import { join } from "node:path";
 import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openProject } from "../../../plugin/frontend/project/openProject.ts";
 import { UNORDERED } from "../../../plugin/model/requestedPlan.ts";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 import { fixtureFolder } from "../../support/fixtureFolders.ts";
 import { nightlyOnly } from "../../support/tier.ts";

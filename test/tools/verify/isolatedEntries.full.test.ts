@@ -1,7 +1,7 @@
 /** A build's verification of the declaration `isolated`, with packages on disk. */
 import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { itNightly } from "../../support/tier.ts";

@@ -1,6 +1,6 @@
 /** The reach of a build's verification, on wrong rewrites that short runs of simple values miss. */
 import { rmSync } from "node:fs";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import type { VerificationReport } from "../../../tools/verify/worker/job.ts";
 import { serverFixture } from "../../support/serverFixture.ts";

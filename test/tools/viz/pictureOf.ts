@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { sourceFiles } from "../../../plugin/diagnostics/sourceFiles.ts";
 import { describePicture } from "../../../tools/viz/picture/describePicture.ts";
 import type { Picture } from "../../../tools/viz/picture/picture.ts";
-import { compile } from "../../../plugin/pipeline.ts";
+import { compile } from "../../../plugin/compile.ts";
 import { folderOfSample } from "../../samples/sampleNames.ts";
 import { repository } from "../cli/riven.ts";
 

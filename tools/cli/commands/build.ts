@@ -1,12 +1,14 @@
 import { join } from "node:path";
 import { Option } from "commander";
 import { compileCached } from "../../build/compilation.ts";
+import { jobForOutput } from "../../build/verificationJob.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
   compareEmitted,
   type CompileResult,
   describePlan,
   describeServices,
+  describeThreadsOnly,
   type Difference,
   OUTPUT_FOLDER,
   relativePath,
@@ -56,7 +58,7 @@ async function build(folder: string, options: BuildOptions, context: Context): P
     const { watchAndBuild } = await import("../watch/watchAndBuild.ts");
     return watchAndBuild(path, write, context);
   }
-  return write(compileCached(path, compilerProgress(context)).result);
+  return write(compileCached(path, compilerProgress(context)).built());
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
@@ -64,11 +66,12 @@ function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOpt
   const verified = options.verify ? verifyOutput(compiled, onStart) : undefined;
   const diagnostics = [...compiled.diagnostics, ...(verified?.diagnostics ?? [])];
   const outcome = writeOrCompare(path, { ...compiled, diagnostics }, options.check === true, context);
-  const isRewritten = compiled.plans.length > 0 && compiled.files.length > 0;
+  const isRewritten = jobForOutput(compiled) !== undefined;
   const { text, result } = describeVerification(verified, context);
-  const isBuilt = isRewritten && diagnostics.every(({ severity }) => severity !== "error");
-  const restarts = isBuilt ? describePlan(compiled.rewrite).map((role) => role.restarts) : [];
-  const services = isBuilt ? describeServices(compiled.protocol, compiled.rewrite) : [];
+  const isBuilt = compiled.files.length > 0 && diagnostics.every(({ severity }) => severity !== "error");
+  const restarts =
+    isBuilt && compiled.plans.length > 0 ? describePlan(compiled.rewrite).map((role) => role.restarts) : [];
+  const services = isBuilt ? [...describeServices(compiled), ...describeThreadsOnly(compiled.services)] : [];
   // The threads of a service always restart together.
   const summary = (services.length > 0 ? services : restarts).map((line) => wrap(line, "")).join("\n");
   const parts = [isRewritten ? text : "", summary, outcome.text];

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { count } from "../../../plugin/diagnostics/index.ts";
+import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import {
   type CompileResult,
   applyFixes,
@@ -102,17 +102,19 @@ function write({ result: { root }, changed }: FixResult, cwd: string): void {
 const BYTE_ORDER_MARK = "\uFEFF";
 
 function outcomeOf(
-  { root, protocol, plans, rewrite, diagnostics }: CompileResult,
+  compiled: CompileResult,
   folder: string,
   done: { readonly fixed?: readonly object[]; readonly written?: readonly string[] },
   lines: readonly string[],
 ): Outcome {
-  const services = protocol.roles.filter(({ isService }) => isService);
+  const { root, protocol, plans, diagnostics, services = [] } = compiled;
   const roles = `${count(protocol.roles.length, "role")} and ${count(plans.length, "plan")}`;
   const subject = `${services.length > 0 ? count(services.length, "service") : roles} in ${folder}`;
   const verdict = diagnostics.length === 0 ? "no problems found" : "no errors";
   const isAccepted = diagnostics.every(({ severity }) => severity !== "error");
-  const quiet = isAccepted ? [...describeServices(protocol, rewrite), `${subject}: ${verdict}.`] : [];
+  const quiet = isAccepted
+    ? [...describeServices(compiled).map((line) => wrap(line, "")), `${subject}: ${verdict}.`]
+    : [];
   return {
     diagnostics,
     root,
@@ -121,6 +123,13 @@ function outcomeOf(
       folder,
       roles: protocol.roles.map(({ name }) => name),
       plans: plans.map(({ role }) => role),
+      ...(services.length > 0 && {
+        services: services.map((service) =>
+          service.plain === undefined
+            ? { name: service.name, isPlain: false, reason: service.reason }
+            : { name: service.name, isPlain: true, promised: service.promised },
+        ),
+      }),
       ...done,
     },
   };

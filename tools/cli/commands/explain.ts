@@ -9,12 +9,15 @@ import {
   readPage,
   renderPage,
   sourceFiles,
+  wrap,
 } from "../../../plugin/diagnostics/index.ts";
 import {
   compile,
   describePlan,
   describeRewrites,
   describeRoles,
+  describeServices,
+  describeThreadsOnly,
   inferFootprints,
   inferKeysOfRoles,
   inferMessageFlow,
@@ -120,12 +123,16 @@ function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Co
 function explainFolder(folder: string, effects: boolean, context: Context): Outcome {
   const { io, colours } = context;
   const path = existingFolder(folder, io.cwd);
-  const { root, protocol, exploration, rewrite, diagnostics } = compile(path, {
+  const compiled = compile(path, {
     emit: false,
     explore: true,
     ...compilerProgress(context),
   });
-  if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
+  const { root, protocol, exploration, rewrite, diagnostics } = compiled;
+  const services = [...describeServices(compiled), ...describeThreadsOnly(compiled.services)];
+  const aboutServices = services.map((line) => wrap(line, "")).join("\n");
+  if (protocol.roles.length === 0)
+    return { diagnostics, root, text: aboutServices, result: services.length === 0 ? null : { services } };
   const { name } = sourceFiles(root, io.cwd);
   const roles = describeRoles(protocol, name);
   const rewrites = describeRewrites(exploration, name);
@@ -134,6 +141,7 @@ function explainFolder(folder: string, effects: boolean, context: Context): Outc
     renderRoles(roles, effects, colours),
     renderRewrites(exploration, { ...colours, name }),
     renderPlan(plan, colours),
+    aboutServices,
   ];
   // Only count the diagnostics: printing them is the job of `check`, and would bury the explanation.
   const more =

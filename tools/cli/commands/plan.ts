@@ -33,7 +33,7 @@ import { planCommand } from "../inPlace/planCommand.ts";
 import { requireProtocol } from "../inPlace/withApplications.ts";
 import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
-import { planServices } from "../plan/planServices.ts";
+import { analyseForPlanning, planServices } from "../plan/planServices.ts";
 import { refusalsToJson } from "../plan/renderBlockedSteps.ts";
 import { renderPrediction } from "../plan/renderPrediction.ts";
 import { describeCheapHandlers } from "../plan/renderThreads.ts";
@@ -135,9 +135,9 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
 
   // An error in the existing plan does not prevent the search for a new one.
   const analysis = { emit: false, precise: true, whenSlow: context.advise };
-  const planned = compileProject(open, analysis);
+  const { project, planned } = analyseForPlanning(open, analysis, io);
   if (planned.protocol.roles.some(({ isService }) => isService))
-    return planServices(open, planned, { ...options, signal, leastShare: options.check && GOOD_ENOUGH }, context);
+    return planServices(project, planned, { ...options, signal, leastShare: options.check && GOOD_ENOUGH }, context);
   const existing = planPath === undefined || planned.diagnostics.some(isError) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
   const compiled =

@@ -8,6 +8,7 @@ import { displayPath, checkTarget, writeOutput } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
+import { requireComponents } from "../plainServices.ts";
 import { builtPage } from "../../viz/builtPage.ts";
 import { fillPage } from "../../viz/fillPage.ts";
 import { computeLayout } from "../../viz/layout/computeLayout.ts";
@@ -79,6 +80,7 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   const isDetailed = options.format === "html" || options.json === true;
   const compiled = compile(path, { explore: isDetailed, emit: isDetailed });
   const { root, protocol, diagnostics } = compiled;
+  if (compiled.services !== undefined) requireComponents(compiled, io);
   if (protocol.roles.length === 0) return { diagnostics, root, text: "", result: null };
   const names = { name, folder: displayPath(path, io.cwd), file: sourceFiles(root, path).name };
   const described = describePicture(compiled, names);

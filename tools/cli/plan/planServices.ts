@@ -1,14 +1,25 @@
 /** `riven plan` for a folder of services. Their options are in their decorators, so it writes no file. */
 import { basename } from "node:path";
 import { catalog, wrap } from "../../../plugin/diagnostics/index.ts";
-import type { CompileResult, OpenProject } from "../../../plugin/internal.ts";
+import {
+  type CompileOptions,
+  type CompileResult,
+  type OpenProject,
+  compileForThreads,
+  compileProject,
+  provedAmong,
+  withClusters,
+  withoutServices,
+} from "../../../plugin/internal.ts";
 import { availableCores } from "../../../runtime/index.ts";
 import { askForPredictors } from "../../performance/optimizer/askForPredictors.ts";
 import { caveatsOf, profiledRoles } from "../../performance/optimizer/optimize.ts";
 import { predictService, type ServicePrediction } from "../../performance/optimizer/predictService.ts";
 import { profile, programOf } from "../../performance/optimizer/profile.ts";
 import type { Context } from "../context.ts";
+import type { Io } from "../io.ts";
 import type { Outcome } from "../outcome.ts";
+import { requireComponents } from "../plainServices.ts";
 import { describeWorkload, renderService } from "./renderThreads.ts";
 
 export interface ServicePlanOptions {
@@ -22,6 +33,20 @@ export interface ServicePlanOptions {
 }
 
 const METHOD = "The gain is priced from a profile, and needs many calls in flight; riven bench measures it.";
+
+/** A profile needs the model of a role, so a service that runs on threads only is left out. */
+export function analyseForPlanning(
+  open: OpenProject,
+  options: CompileOptions,
+  io: Io,
+): { readonly project: OpenProject; readonly planned: CompileResult } {
+  const checked = withClusters(open, compileForThreads(open, options), options);
+  if (checked.services === undefined) return { project: open, planned: checked };
+  const threadsOnly = provedAmong(checked.services).filter((service) => service.threadsOnly !== undefined);
+  if (threadsOnly.length > 0) requireComponents(checked, io);
+  const project = withoutServices(open, threadsOnly);
+  return { project, planned: compileProject(project, options) };
+}
 
 export async function planServices(
   open: OpenProject,

@@ -38,7 +38,7 @@ export async function watchAndBuild(
         // The verifier runs this module.
         const system = findModule(folder, "run.ts");
         if (system !== undefined) readImportedFiles(system);
-        return { compiled: engine.check(folder) };
+        return { compiled: engine.build(folder) };
       } catch (error) {
         return { error };
       }

@@ -6,6 +6,7 @@ import { isSelfContained } from "../../../../plugin/frontend/project/leanProgram
 import { EngineError, type Files } from "../api.ts";
 import { download } from "../download.ts";
 import { deleteFile, directoryExists, fileExists, readFile, writeFile } from "../node/disk.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
 
 export const FOLDER = "/playground";
 
@@ -21,7 +22,8 @@ const OPTIONS = {
 };
 
 export class Project {
-  readonly engine = new Engine();
+  /** The playground draws and simulates components, which a plain service does not have. */
+  readonly engine = new Engine(compileProject);
   #files: Files = {};
   #hasNodeTypes = false;
 

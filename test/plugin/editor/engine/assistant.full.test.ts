@@ -2,7 +2,7 @@
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
 import { UNORDERED } from "../../../../plugin/model/requestedPlan.ts";
 import { PASSES } from "../../../../plugin/compileOptions.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 import { Workspace } from "../lsp/editor.ts";
 import type { Note } from "../../../../plugin/editor/engine/notes.ts";
 import { PLAN, VOTING } from "./voting.ts";

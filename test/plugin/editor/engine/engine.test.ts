@@ -2,7 +2,7 @@ import { mkdtempSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Engine } from "../../../../plugin/editor/engine/engine.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 
 const COUNTER = `import { On, Role } from "riven";
 import type { Amount } from "../shared/amount.ts";

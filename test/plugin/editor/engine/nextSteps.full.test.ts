@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { Component } from "../../../../plugin/model/component.ts";
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import type { RequestedPlan } from "../../../../plugin/model/requestedPlan.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 import { tryNextSteps } from "../../../../plugin/editor/engine/nextSteps.ts";
 import type { Step } from "../../../../plugin/planner/steps.ts";
 import { codeOf, toRequestedPlan, tryPlan, type ComponentRequest } from "../../../../plugin/planner/trial.ts";

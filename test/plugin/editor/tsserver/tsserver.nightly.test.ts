@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { messageOf } from "../../../../plugin/editor/messageOf.ts";
 import { withPlanMarks } from "../../../../plugin/editor/engine/planMarks.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 import { TypeScriptServer, type FileChanges } from "../../../../bench/editorLatency/typescriptServer.ts";
 import { fixtureFolder } from "../../../support/fixtureFolders.ts";
 import { installRiven } from "./installRiven.ts";

@@ -5,7 +5,8 @@ import { nearestConfig } from "../../../../plugin/frontend/config/nearestConfig.
 import { readInputFiles } from "../../../../plugin/frontend/project/inputFiles.ts";
 import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
-import { compile, compileProject } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
 import { compileWithPlan, planFile } from "../../../../plugin/withPlan.ts";
 import { NORMAL, storeProtocol } from "./storeProtocol.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { Engine } from "../../../../plugin/editor/engine/engine.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 
 /** The declarations of each package, abridged from the real ones, and its dependencies. */

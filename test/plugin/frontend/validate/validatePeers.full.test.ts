@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 
 const ASKS = `private readonly store: Port = peer(() => Store);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 import { bindModule } from "../../../../plugin/loader/bindModule.ts";
 import { writeEmitted } from "../../../../plugin/emit/output/writeEmitted.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile } from "../../../../plugin/compile.ts";
 import { transpile } from "../../../../plugin/transformer/transpile.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 

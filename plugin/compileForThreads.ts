@@ -1,0 +1,120 @@
+/**
+ * Compiles what runs on worker threads. A service that the proof by symbols accepts runs plain, and the abstract
+ * interpreter never reads it. All other classes take the passes of pipeline.ts.
+ */
+import { applySuppressions } from "./applySuppressions.ts";
+import { withoutRepeats } from "./compileInPlace.ts";
+import { isForced, timer, type CompileOptions } from "./compileOptions.ts";
+import { emptyResult, type CompileResult } from "./compileResult.ts";
+import { diagnoseServicePredictors } from "./compileServicePredictors.ts";
+import { isError, type Diagnostic } from "./diagnostics/diagnostic.ts";
+import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
+import { provePlain } from "./frontend/plain/provePlain.ts";
+import type { OpenProject } from "./frontend/project/project.ts";
+import { withoutServices } from "./frontend/project/withoutServices.ts";
+import { readModule } from "./frontend/read/readModules.ts";
+import { readPlans } from "./frontend/read/readPlans.ts";
+import { readComputedAhead } from "./frontend/read/readServicePredictors.ts";
+import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
+import { roleDeclarations, type DecoratedClass } from "./frontend/syntax/riven/roleDeclarations.ts";
+import { spanOf } from "./frontend/syntax/source/spanOf.ts";
+import { unreadableCode } from "./frontend/unreadableCode.ts";
+import { validateDeclarations } from "./frontend/validate/validateLanguage.ts";
+import type { Verdict } from "./model/plainVerdict.ts";
+import { provedAmong, type ServiceVerdict } from "./model/serviceVerdict.ts";
+import { compileProject, emitOutput, withFixes, withOutput } from "./pipeline.ts";
+
+interface Proof {
+  readonly declaration: DecoratedClass;
+  readonly verdict: Verdict<Diagnostic>;
+}
+
+/** Returns what `riven check` and the editors show. Its files lack what a cluster needs; see `withClusters`. */
+export function compileForThreads(open: OpenProject, options: CompileOptions = {}): CompileResult {
+  const roles = roleDeclarations(open.sources);
+  // RVN196 refuses a role or a plan's file beside a service.
+  const hasOnlyServices = roles.every(({ isService }) => isService) && open.plan === undefined;
+  if (!hasOnlyServices || isForced(options)) return compileProject(open, options);
+  const analysed = analyse(open, roles, { ...options, emit: false, fixes: false });
+  const result = options.emit === false ? analysed : withOutputForThreads(open, analysed, options);
+  return options.fixes === true ? withFixes(open, result, options, compileForThreads) : result;
+}
+
+/** Adds the checks and the files that `emit: false` has left out. */
+export function withOutputForThreads(open: OpenProject, result: CompileResult, options: CompileOptions): CompileResult {
+  const proved = provedAmong(result.services);
+  if (proved.length === 0) return withOutput(open, result, options);
+  if (result.diagnostics.some(isError)) return result;
+  const settings = checkPackageSettings(open);
+  const complete =
+    settings.length > 0
+      ? { ...result, diagnostics: settings }
+      : emitOutput(result.protocol.roles.length === 0 ? open : withoutServices(open, proved), result, options);
+  return { ...complete, diagnostics: withoutRepeats([...result.diagnostics, ...complete.diagnostics]) };
+}
+
+function analyse(open: OpenProject, services: readonly DecoratedClass[], options: CompileOptions): CompileResult {
+  open.cache?.look(open.program);
+  const declared = validateDeclarations(open);
+  const unreadable = unreadableCode(open, declared);
+  if (unreadable.length > 0) return { ...withoutRoles(open), diagnostics: unreadable, isUnreadable: true };
+  const proofs = timer(options)("provePlain", () =>
+    services.map((declaration) => ({ declaration, verdict: provePlain(open, declaration) })),
+  );
+  const unproved = proofs.filter(({ verdict }) => verdict.kind !== "proved");
+  const interpret = (some: readonly Proof[]): CompileResult => {
+    const others = proofs.filter((proof) => !some.includes(proof)).map(({ declaration }) => declaration);
+    return some.length === 0 ? withoutRoles(open) : compileProject(withoutServices(open, others), options);
+  };
+  const hosted = interpret(unproved);
+  const own = [...declared, ...checkOptions(open, services, proofs)];
+  // A mistake in a declaration, such as a type error, says nothing about the keys.
+  const refuses = ({ diagnostics }: CompileResult): boolean =>
+    withoutRepeats([...own, ...diagnostics.filter(isError)]).length > withoutRepeats(own).length;
+  const isRefusedTwice = (proof: Proof): boolean =>
+    proof.verdict.kind === "refused" && refuses(hosted) && (unproved.length === 1 || refuses(interpret([proof])));
+  // The proof asks for less than the interpreter does, so its advice is the easier to follow.
+  const refused = unproved.filter(isRefusedTwice);
+  const remaining = refused.length === 0 ? hosted : interpret(unproved.filter((proof) => !refused.includes(proof)));
+  const isAllInterpreted = unproved.length - refused.length === proofs.length;
+  const ofProofs = [
+    ...(isAllInterpreted ? [] : own),
+    ...proofs.flatMap(({ verdict }) => verdict.errors),
+    ...refused.flatMap(({ verdict }) => (verdict.kind === "refused" ? verdict.diagnostics : [])),
+  ];
+  // The interpreter reports the comments' own mistakes if it reads all.
+  const shown = isAllInterpreted ? ofProofs : applySuppressions(open, ofProofs, { mayBeUnused: true });
+  return {
+    ...hosted,
+    diagnostics: [...remaining.diagnostics, ...shown.filter((extra) => !repeats(extra, remaining.diagnostics))],
+    services: proofs.map((proof) => summarise(proof, open)),
+  };
+}
+
+/** Checks the options and the predictors of the services that the interpreter may not read. */
+function checkOptions(open: OpenProject, services: readonly DecoratedClass[], proofs: readonly Proof[]): Diagnostic[] {
+  if (proofs.every(({ verdict }) => verdict.kind === "ineligible")) return [];
+  return [...readPlans(open, services).diagnostics, ...diagnoseServicePredictors(open)];
+}
+
+function repeats(diagnostic: Diagnostic, others: readonly Diagnostic[]): boolean {
+  return others.some((other) => withoutRepeats([other, diagnostic]).length === 1);
+}
+
+function withoutRoles(open: OpenProject): CompileResult {
+  const { root, folder, sources } = open;
+  return {
+    ...emptyResult(folder, []),
+    root,
+    protocol: { roles: [], modules: sources.map((source) => readModule(source, root)) },
+    comments: readDisablingComments(open, []),
+  };
+}
+
+function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceVerdict {
+  const [{ name, node }, { root }] = [declaration, open];
+  const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
+  if (verdict.kind !== "proved") return { ...declared, reason: verdict.reason };
+  const { service: plain, inputs, promised } = verdict;
+  return { ...declared, plain, inputs, promised, computedAhead: readComputedAhead(open, declaration) };
+}

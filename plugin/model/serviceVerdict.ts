@@ -1,0 +1,35 @@
+/** How each service of a folder runs. */
+import type { PlainService } from "../../decorators/plainService.ts";
+import type { ModuleExport } from "./plainVerdict.ts";
+import type { Role } from "./protocol.ts";
+import type { Span } from "./span.ts";
+
+interface DeclaredService {
+  readonly name: string;
+  /** That of the class. */
+  readonly span: Span;
+  readonly nameSpan: Span;
+}
+
+export interface ProvedService extends DeclaredService {
+  readonly plain: PlainService<ModuleExport>;
+  /** The absolute paths of the modules on which the proof depends. */
+  readonly inputs: readonly string[];
+  /** What its `isolated` is taken to promise. */
+  readonly promised: readonly string[];
+  readonly computedAhead: Role["computedAhead"];
+  /** Why no cluster can run it. Only a build asks that. */
+  readonly threadsOnly?: string;
+}
+
+export interface HostedService extends DeclaredService {
+  readonly plain?: never;
+  /** Why it does not run plain. */
+  readonly reason: string;
+}
+
+export type ServiceVerdict = ProvedService | HostedService;
+
+export function provedAmong(services: readonly ServiceVerdict[] = []): readonly ProvedService[] {
+  return services.filter((service) => service.plain !== undefined);
+}

@@ -1,0 +1,42 @@
+/** What the commands for clusters and the simulator do about plain services, which a build prepares only for threads. */
+import { isError, renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
+import { type CompileResult, describeThreadsOnly, provedAmong } from "../../plugin/internal.ts";
+import { verifyOutput } from "../build/verifyOutput.ts";
+import { UsageError } from "../usageError.ts";
+import { displayPath } from "./folder.ts";
+import type { Io } from "./io.ts";
+
+/**
+ * Warns of each service that runs on threads only.
+ *
+ * @throws UsageError if the folder has no other.
+ */
+export function requireComponents({ protocol, services, diagnostics, folder }: CompileResult, io: Io): void {
+  const lines = describeThreadsOnly(services);
+  if (protocol.roles.length > 0) {
+    for (const line of lines) io.err(`warning: ${line} This command leaves it out.\n`);
+    return;
+  }
+  const path = displayPath(folder, io.cwd);
+  if (lines.length > 0)
+    throw new UsageError(
+      lines.join("\n"),
+      `This command needs a service that a cluster can run. riven build ${path} tests the service on threads.`,
+    );
+  const error = diagnostics.find(isError);
+  if (error !== undefined)
+    throw new UsageError(
+      `The service in ${path} has an error: ${error.message} (${error.code}).`,
+      `Run riven check ${path} for details.`,
+    );
+}
+
+/** @throws UsageError if the verifier refutes the components of a plain service. */
+export function requireVerifiedComponents(compiled: CompileResult, io: Io): void {
+  if (provedAmong(compiled.services).every(({ threadsOnly }) => threadsOnly !== undefined)) return;
+  const onStart = (): void => io.err("Verifying the partitions of a cluster. That is needed once after each edit.\n");
+  const { diagnostics } = verifyOutput(compiled, onStart, "cluster");
+  if (diagnostics.length > 0) io.err(`${renderDiagnostics(diagnostics, sourceFiles(compiled.root, io.cwd))}\n`);
+  if (diagnostics.some(isError))
+    throw new UsageError("The verifier has refused the partitions of a cluster.", "The service still runs on threads.");
+}

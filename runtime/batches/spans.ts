@@ -33,6 +33,7 @@ export function startCall(role: string, message: string, isRequest: boolean): Sp
 /** @param parent The context that the message carries. */
 export function startHandling(instance: DeployedInstance, { handler, from, ask }: Message, parent: string): Span {
   const [, traceId = "", spanId = "", state] = TRACE_CONTEXT.exec(parent) ?? [];
+  // oxlint-disable-next-line typescript/no-deprecated -- its replacement is in the SDK, which Riven does not depend on
   const traceState = state === undefined ? {} : { traceState: createTraceState(state) };
   const remote = { traceId, spanId, traceFlags: TraceFlags.SAMPLED, isRemote: true, ...traceState };
   const kind = ask === undefined || isResumption(handler) ? SpanKind.CONSUMER : SpanKind.SERVER;

@@ -257,8 +257,8 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   if (path !== undefined && isReceived && [...reachable(value.objects)].some((part) => isWritten(part)))
     run.record({ kind: "pathLost", location: locationAt(run, path), objects: value.objects });
   // `durableHandles` finds a handle of the application in durable state.
-  const isRefused = (object: HeapObject): boolean =>
-    object.kind === "handle" && object.handle?.kind !== "application" && (isLogged || !isFixedHandle(object));
+  const isOfRuntime = ({ kind, handle }: HeapObject): boolean => kind === "handle" && handle?.kind !== "application";
+  const isRefused = (object: HeapObject): boolean => isOfRuntime(object) && (isLogged || !isFixedHandle(object));
   if (run.phase === "handler" && path !== undefined && value.objects.some(isRefused)) {
     return run.giveUp({
       what: "a `Ref`, a timer or a journal in the state",

@@ -13,7 +13,7 @@
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import type { Term } from "../../model/term.ts";
 import { applicationFunction } from "../domain/declaredTypes.ts";
-import { BOOLEAN, pointerTo, primitive } from "../domain/types.ts";
+import { pointerTo } from "../domain/types.ts";
 import type { Callee, Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { contentsOf, unencodable } from "../memory/observe.ts";
@@ -41,6 +41,8 @@ function refuseInConstructor(run: Activation, what: string, operands: readonly V
   return unanalysed(run, why, operands);
 }
 
+const RESULT_OF_EMIT = { what: "the result of `emit`, which depends on the application's listeners", fix: "drop it" };
+
 /** @param id The term of the function, which stands for the receiver. */
 export function callApplication(
   run: Activation,
@@ -65,7 +67,7 @@ export function callApplication(
     ordinal: 0,
     payload: encoded(run, list),
   });
-  if (result === "event") return run.data(run.terms.unknown("the result of `emit`"), primitive(BOOLEAN));
+  if (result === "event") return run.foreign({ why: RESULT_OF_EMIT, span: run.span, reported: false });
   // The runtime knows no type for the reply, so it checks only that it is data.
   return result === "void" ? run.undefined : awaitReply(run, run.heap.anyData("reply of a handle", "message", "plain"));
 }

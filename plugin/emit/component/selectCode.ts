@@ -49,10 +49,7 @@ export function selectCode(
   identities: Identities | undefined,
 ): SelectedCode {
   const { primitives = [], failing = [] } = identities ?? {};
-  // A component imports the `EventEmitter` that its service extends.
-  const classes = lineage(sources.classOf(role), sources.checker)
-    .filter((owner) => role.emits !== true || !owner.getSourceFile().isDeclarationFile)
-    .toReversed();
+  const classes = copiedClasses(role, sources);
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
   const mentionsOf = (member: MemberNode): readonly Mention[] => [
@@ -162,6 +159,12 @@ export function selectCode(
   const mentions = [...inSlices, ...[...members].flatMap(mentionsOf)];
   const mentioned = new Set(mentions.flatMap(named).flatMap((member) => nameOf(member) ?? []));
   return { classes, members, used, mentioned, outgoing, incoming };
+}
+
+/** A component imports the `EventEmitter` that its service extends. */
+function copiedClasses(role: Role, sources: ProgramSources): SelectedCode["classes"] {
+  const classes = lineage(sources.classOf(role), sources.checker).toReversed();
+  return role.emits === true ? classes.filter((owner) => !owner.getSourceFile().isDeclarationFile) : classes;
 }
 
 /**

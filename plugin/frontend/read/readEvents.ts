@@ -51,17 +51,20 @@ export function findEmitterMisuses(open: OpenProject, role: DecoratedClass): rea
     .flatMap((owner) => owner.getInstanceMembers())
     .filter((member) => isInherited(member.getName()) && !member.hasModifier(ts.SyntaxKind.DeclareKeyword))
     .map((member): EmitterMisuse => ({ kind: "override", name: member.getNameNode() }));
+  const isInService = (node: Node): boolean => classes.some((own) => node.getAncestors().includes(own));
   const isOnService = (node: Node): boolean => {
+    // The analysis cannot tell `super[name]` from `this[name]`, but only the latter finds the host's `emit`.
+    if (Node.isElementAccessExpression(node)) return Node.isSuperExpression(node.getExpression()) && isInService(node);
     if (!Node.isPropertyAccessExpression(node) || !isInherited(node.getName())) return false;
     const owner = node.getExpression();
+    if (Node.isSuperExpression(owner)) return isInService(owner);
     const declarations = owner.getType().getNonNullableType().getSymbol()?.getDeclarations() ?? [];
-    const holders = Node.isSuperExpression(owner) ? owner.getAncestors() : declarations;
-    return classes.some((own) => holders.includes(own));
+    return classes.some((own) => declarations.includes(own));
   };
   const uses = units
     .flatMap((unit) => code.find(unit, `uses the emitter of ${role.name}`, isOnService))
-    .filter(Node.isPropertyAccessExpression)
     .flatMap((access): readonly EmitterMisuse[] => {
+      if (!Node.isPropertyAccessExpression(access)) return [{ kind: "member", name: access }];
       const isEmit = access.getName() === "emit" && !Node.isSuperExpression(access.getExpression());
       const call = isEmit ? callOf(access.compilerNode) : undefined;
       if (call !== undefined && isDropped(call, open.checker)) return [];
@@ -82,7 +85,8 @@ function isDropped(node: ts.Node, checker: ts.TypeChecker): boolean {
   }
   const isBranch = ts.isConditionalExpression(parent) && parent.condition !== node;
   const isLast = ts.isBinaryExpression(parent) && parent.right === node && PASSING.has(parent.operatorToken.kind);
-  return (isWrapper(parent) || isBranch || isLast) && isDropped(parent, checker);
+  const isPassedOn = isWrapper(parent) || isBranch || isLast;
+  return isPassedOn && isDropped(parent, checker);
 }
 
 /** The operators that only pass on their right operand. */

@@ -78,6 +78,8 @@ describe("events", () => {
     [bump('(this as any).once("bumped", () => undefined);'), /`once` of the service's `EventEmitter`/],
     [bump('if (this.emit("bumped")) this.counts.delete(room);'), /^RVN196 .* the result of `emit`/],
     [bump('super.emit("bumped");'), /^RVN196 a service cannot use `emit`/],
+    [bump('super["emit"]("bumped");'), /^RVN196 a service cannot use `super/],
+    [bump('const base: EventEmitter = this; if (base.emit("bumped")) return;'), /the result of `emit`, which depends/],
     ["override emit(): boolean { return true; }", /^RVN196 a service cannot override `emit`/],
     ['constructor() { super(); this.emit("ready"); }', /`emit` in a constructor/],
     [bump('this.emit("bumped", { undo: () => this.counts.delete(room) });'), /an event that may carry a function/],

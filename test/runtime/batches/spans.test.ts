@@ -27,6 +27,7 @@ it.each([
     traceId: "a".repeat(32),
     spanId: "b".repeat(16),
     traceFlags: 1,
+    // oxlint-disable-next-line typescript/no-deprecated -- its replacement is in the SDK
     traceState: createTraceState("a=1-2,b=3"),
   };
   const startSpan = (_name: string, { kind }: SpanOptions, parent?: Context): Span => {

@@ -1,9 +1,9 @@
 import type { IrFunction } from "../../plugin/core/ir/ir.ts";
-import { printCode } from "../../plugin/core/ir/print.ts";
 import { instructionsOf } from "../../plugin/core/ir/uses.ts";
 import { desugarProgram } from "../../plugin/frontend/desugar/desugarProgram.ts";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import { printPlace } from "../../plugin/model/span.ts";
+import { printCode } from "./printCode.ts";
 
 /** Prints each function of a protocol that has this name or, without a name, each module. */
 export function listIr({ program, sources, root }: OpenProject, name?: string): readonly string[] {

@@ -10,7 +10,7 @@
 import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
 import { isValueLike, isWritten, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULL, NULLISH, present, STRING, union, type Type } from "../domain/types.ts";
-import { LATTICES } from "../library/riven.ts";
+import { isLatticeName } from "../library/riven.ts";
 import { isKeyProperty } from "../memory/keyProperties.ts";
 import { primitiveOf } from "../memory/state.ts";
 
@@ -57,11 +57,7 @@ function listsStrings({ kind, keys }: HeapObject): boolean {
 }
 
 export function latticeOf({ prototype }: HeapObject): Lattice | undefined {
-  return typeof prototype === "string" && isLattice(prototype) ? prototype : undefined;
-}
-
-function isLattice(name: string): name is Lattice {
-  return Object.hasOwn(LATTICES, name);
+  return typeof prototype === "string" && isLatticeName(prototype) ? prototype : undefined;
 }
 
 function shapeOf(type: Type, depth: number, isAliased = false): Shape {

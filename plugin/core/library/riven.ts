@@ -6,6 +6,7 @@
  *     @On() vote(m: { ballot: string }, from: Ref<Client>) { this.votes.add(m.ballot, from.id); }
  */
 import type { Intrinsic, Row } from "./row.ts";
+import type { Lattice } from "../../model/protocol.ts";
 
 export const SINK = "$sink";
 
@@ -54,7 +55,7 @@ export const LATTICES = {
   Counter: "map",
   Tally: "map",
   MaxReg: "record",
-} as const;
+} as const satisfies Record<Lattice, string>;
 
 export const RIVEN_ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ["riven#", { class: "namespace" }],
@@ -69,3 +70,7 @@ export const RIVEN_ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ["Once.prototype.do", { class: "model" }],
   ["Tally.prototype.reached", { class: "model" }],
 ]);
+
+export function isLatticeName(name: string): name is Lattice {
+  return Object.hasOwn(LATTICES, name);
+}

@@ -527,16 +527,12 @@ export class Activation {
   }
 
   /** Creates an object that is described precisely. */
-  local(
-    kind: ObjectKind,
-    site: HeapObject,
-    prototype: LocalObject["prototype"] = defaultPrototype(kind),
-  ): LocalReference {
+  local(kind: ObjectKind, site: HeapObject): LocalReference {
     const stored: Binding = { ...this.binding(), isLocation: true };
     const object: LocalObject = {
       kind,
       site,
-      prototype,
+      prototype: defaultPrototype(kind),
       log: [],
       guard: this.control.guard,
       scope: this.scope,

@@ -20,6 +20,7 @@ import { valuesOf, type LocalObject, type LoggedWrite, type Value } from "../dom
 import type { Activation } from "../memory/activation.ts";
 import { liveEntries, lookup, mayHaveHoles, resolve } from "../memory/locals.ts";
 import { knownElements } from "./iteration.ts";
+import { alternativesOf } from "../../../decorators/schemaTests.ts";
 
 export function conforms(run: Activation, payload: Value, declared: Schema, definitions: Definitions): boolean {
   /** The pairs under examination, which a recursive type meets again. */
@@ -27,7 +28,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
   const unknown = (type: Type): Value => run.data(run.terms.pure("unknown", []), loaded(type));
 
   function fits(value: Value, schema: Schema, extra = 0): boolean {
-    const members = membersOf(schema, definitions);
+    const members = alternativesOf(schema, definitions);
     if (members.some(({ kind }) => kind === "unknown")) return true;
     const bits = members.reduce((all, member) => all | bitsOfSchema(member), extra);
     const isVariant = members.filter(({ kind }) => kind === "object").length > 1;
@@ -119,7 +120,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
         "log" in object
           ? lookup(run, object, run.constant(name), () => run.undefined).value
           : unknown(run.heap.lookup(object, name));
-      const members = membersOf(schema, definitions);
+      const members = alternativesOf(schema, definitions);
       const allowed = members.flatMap((member): readonly unknown[] =>
         member.kind === "literal" ? [member.value] : [],
       );
@@ -137,9 +138,4 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
 function constantsOf(object: LocalObject | HeapObject, name: string, value: Value): readonly unknown[] | undefined {
   if (!("log" in object)) return object.written.size === 0 ? object.tags?.get(name) : undefined;
   return value.kind === "data" && value.term.kind === "literal" ? [constantOf(value.term)] : undefined;
-}
-
-function membersOf(schema: Schema, definitions: Definitions): readonly Schema[] {
-  if (schema.kind === "reference") return membersOf(definitions[schema.name] ?? { kind: "unknown" }, definitions);
-  return schema.kind === "union" ? schema.members.flatMap((member) => membersOf(member, definitions)) : [schema];
 }

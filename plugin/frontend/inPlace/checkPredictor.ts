@@ -24,6 +24,7 @@ import { foreignNameOf } from "./foreignNames.ts";
 import { FRESH, SHARED, type CodeFrame } from "./freshness.ts";
 import { mayBePromise, type AheadHandler, type InPlacePredictor } from "./readHandlers.ts";
 import { WriteSearch, type Reached } from "./writeSearch.ts";
+import { lastName } from "./checkPure.ts";
 
 export interface CheckedPredictor {
   /** The declarations of the pure functions that it reaches, each with the names by which it does. */
@@ -131,17 +132,13 @@ function describeEffect(name: string, { kind, node, calls }: Reached<EffectKind 
   const { what, label, help } = EFFECTS[kind];
   const headOf = (step: ts.Node): ts.Node => (ts.isCallOrNewExpression(step) ? step.expression : step);
   const path = [
-    ...calls.map((call) => ({ what: `this runs \`${lastNameIn(headOf(call))}\``, span: spanOf(headOf(call), root) })),
+    ...calls.map((call) => ({ what: `this runs \`${lastName(headOf(call))}\``, span: spanOf(headOf(call), root) })),
     { what: label, span: spanOf(headOf(node), root) },
   ];
   return createDiagnostic("RVN272", `the predictor of \`${name}\` ${what}`, spanOf(headOf(calls[0] ?? node), root), {
     path,
     help,
   });
-}
-
-function lastNameIn(callee: ts.Node): string {
-  return ts.isPropertyAccessExpression(callee) ? callee.name.text : callee.getText().replace(/[^\w$][^]*/, "");
 }
 
 /** The classes of Node's other modules, such as `Hash`, only compute. */

@@ -82,7 +82,7 @@ export function checkPure(application: AheadProject, declaration: ts.VariableDec
   return [...errors, ...warnings];
 }
 
-function lastName(use: ts.Node): string {
+export function lastName(use: ts.Node): string {
   return ts.isPropertyAccessExpression(use) ? use.name.text : use.getText().replace(/[^\w$#][^]*/, "");
 }
 

@@ -4,12 +4,13 @@
  */
 import { ts } from "ts-morph";
 import { MUTATORS } from "../../../decorators/constants.ts";
+import type { FunctionWithBody } from "../ahead/callGraph.ts";
 import { isAccess, thisContainer, writtenBy } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
 import { isReference, isWrapper, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import type { Origin } from "./origins.ts";
-import { borrowedBy, openPackage, type PackageCode, type PackageFunction } from "./packageCode.ts";
+import { borrowedBy, openPackage, type PackageCode } from "./packageCode.ts";
 
 const MUTATING_METHODS = new Set([...MUTATORS.values()].flat());
 const MUTATING_FUNCTIONS = /^(?:Object|Reflect)\.(?:assign|set|defineProperty|defineProperties|deleteProperty)$/;
@@ -30,12 +31,12 @@ export function changesState({ path, importer }: Origin, { entersCallees = true 
 /** The functions that one call of the application runs. Their variables end with it, and all others last. */
 class Call {
   private readonly code: PackageCode;
-  private readonly entry: PackageFunction;
+  private readonly entry: FunctionWithBody;
   private readonly running: Set<ts.Node>;
   /** The parameters that may receive a lasting object. A function stands for its `this`. */
   private readonly lasting: Set<ts.Node>;
 
-  constructor(code: PackageCode, entry: PackageFunction, hasReceiver: boolean) {
+  constructor(code: PackageCode, entry: FunctionWithBody, hasReceiver: boolean) {
     this.code = code;
     this.entry = entry;
     this.running = new Set([entry]);

@@ -11,8 +11,7 @@ import { isAssignment, literalKey } from "../desugar/nodes.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isAssignmentOperator, isWrapper, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { nodesIn, returnedBy } from "../syntax/walk.ts";
-
-export type PackageFunction = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
+import { isCallee, type FunctionWithBody } from "../ahead/callGraph.ts";
 
 /** The declaration of a variable, or the name of a property. */
 type Place = ts.Node | string;
@@ -67,7 +66,7 @@ export class PackageCode {
   }
 
   /** @param name The last name in the path to the function. It is absent for the default export. */
-  exported(name: string | undefined): readonly PackageFunction[] {
+  exported(name: string | undefined): readonly FunctionWithBody[] {
     if (name !== undefined) return this.valuesOf(name).flatMap(this.functionsOf);
     const values = [...this.valuesOf("default"), ...this.valuesOf("exports")];
     return values.filter((value) => value.getSourceFile() === this.entry).flatMap(this.functionsOf);
@@ -82,10 +81,10 @@ export class PackageCode {
     return (place === undefined ? undefined : this.stored.get(place)) ?? [];
   }
 
-  readonly functionsOf = memoise((root: ts.Node): readonly PackageFunction[] => {
+  readonly functionsOf = memoise((root: ts.Node): readonly FunctionWithBody[] => {
     // Each step carries the number of calls that lie between its node and the root.
     const seen = Array.from({ length: MAX_FACTORIES + 1 }, () => new Set<ts.Node>());
-    const found = new Set<PackageFunction>();
+    const found = new Set<FunctionWithBody>();
     const steps: (readonly [ts.Node, number])[] = [[root, 0]];
     const follow = (nodes: readonly ts.Node[], calls: number): void => {
       for (const node of nodes.filter((next) => seen[calls]?.has(next) === false)) {
@@ -94,7 +93,7 @@ export class PackageCode {
       }
     };
     for (const [node, calls] of steps)
-      if (!isFunction(node)) {
+      if (!isCallee(node)) {
         follow(this.sourcesOf(node), calls);
         if (ts.isCallExpression(node)) follow([node.expression], calls + 1);
       } else if (calls === 0) found.add(node);
@@ -135,7 +134,7 @@ export class PackageCode {
     else if (ts.isCallExpression(node)) {
       // A UMD bundle passes its factory to a function that it calls at once.
       const callee = unwrapped(node.expression);
-      if (isFunction(callee))
+      if (isCallee(callee))
         callee.parameters.forEach((parameter, index) => this.store(parameter, node.arguments[index]));
     }
   }
@@ -150,8 +149,4 @@ export function borrowedBy({ expression }: ts.CallExpression): readonly ts.Expre
   const isBorrowed =
     ts.isPropertyAccessExpression(expression) && ["call", "apply", "bind"].includes(expression.name.text);
   return isBorrowed ? [expression.expression] : [];
-}
-
-function isFunction(node: ts.Node): node is PackageFunction {
-  return ts.isFunctionLike(node) && "body" in node && node.body !== undefined;
 }

@@ -6,7 +6,7 @@ import { isOpaqueRecord } from "../../../decorators/schemaTests.ts";
 import type { Lattice } from "../../model/protocol.ts";
 import { declaredName, globalType } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";
-import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
+import { isLatticeName } from "../../core/library/riven.ts";
 import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
 import { isCallableType, membersOf } from "./typeKinds.ts";
 

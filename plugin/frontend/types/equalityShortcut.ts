@@ -8,7 +8,8 @@
 import { ts } from "ts-morph";
 import { contains } from "../syntax/contains.ts";
 import { isWrapper } from "../syntax/references.ts";
-import { declarationOf, isAccess, rootOf } from "./operandSources.ts";
+import { declarationOf, rootOf } from "./operandSources.ts";
+import { isAccess } from "../desugar/nodes.ts";
 
 const { AmpersandAmpersandToken, BarBarToken, EqualsEqualsEqualsToken, TrueKeyword } = ts.SyntaxKind;
 

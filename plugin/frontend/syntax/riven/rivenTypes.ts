@@ -1,6 +1,7 @@
 /** Recognises Riven's types in the type checker. */
 import type { Lattice } from "../../../model/protocol.ts";
 import { Node, type ClassDeclaration, type Symbol as MorphSymbol, type Type } from "ts-morph";
+import { isLatticeName } from "../../../core/library/riven.ts";
 
 /**
  * Returns the `R` of a `Ref<R>`. An author's alias replaces the name `Ref`, but not that of the `Messages<R>` inside
@@ -61,15 +62,6 @@ export function refTargets(type: Type): readonly ClassDeclaration[] | undefined 
   return classes.every((found) => found !== undefined) ? classes : undefined;
 }
 
-const LATTICES: { readonly [L in Lattice]: true } = {
-  GrowSet: true,
-  MaxReg: true,
-  GrowMap: true,
-  Counter: true,
-  Tally: true,
-  Once: true,
-};
-
 /** Identifies one of Riven's lattice types. Returns undefined for other types, including subclasses of a lattice. */
 export function latticeOf(type: Type): Lattice | undefined {
   const symbol = type.getSymbol();
@@ -80,10 +72,6 @@ export function latticeOf(type: Type): Lattice | undefined {
   return base?.getName() === "Lattice" && base.getSourceFile().getFunction("isLattice") !== undefined
     ? name
     : undefined;
-}
-
-export function isLatticeName(name: string): name is Lattice {
-  return Object.hasOwn(LATTICES, name);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Instruction, Slot } from "../../../../plugin/core/ir/ir.ts";
-import { verify } from "../../../../plugin/core/ir/verify.ts";
+import { verify } from "../../../support/verifyIr.ts";
 
 const span = { file: "a.ts", start: 0, end: 1, line: 1, column: 1, endLine: 1, endColumn: 2 };
 const slot: Slot = { name: "x", mutable: false };

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 import { ts } from "ts-morph";
 import { printReason } from "../../../../plugin/model/reason.ts";
 import { LIBRARY_FILE, type Instruction, type IrProgram } from "../../../../plugin/core/ir/ir.ts";
-import { verify } from "../../../../plugin/core/ir/verify.ts";
+import { verify } from "../../../support/verifyIr.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { desugarBodies, instructionsOf, openFiles } from "../../../support/core/programs.ts";
 import { BODIES } from "./bodies.ts";

@@ -1,6 +1,6 @@
 import { ts } from "ts-morph";
 import type { IrProgram } from "../../../../plugin/core/ir/ir.ts";
-import { verify } from "../../../../plugin/core/ir/verify.ts";
+import { verify } from "../../../support/verifyIr.ts";
 import { run } from "../../../support/core/interpreter.ts";
 import { instructionsOf, openFiles } from "../../../support/core/programs.ts";
 

@@ -1,6 +1,6 @@
 /** Some of these programs use `Object.prototype.__proto__`, which a host of another test file would replace. */
 import type { Instruction, IrProgram } from "../../../../plugin/core/ir/ir.ts";
-import { verify } from "../../../../plugin/core/ir/verify.ts";
+import { verify } from "../../../support/verifyIr.ts";
 import { Halt, type RunOptions } from "../../../support/core/interpreter.ts";
 import { desugarBodies, traceOfIr, traceOfV8 } from "../../../support/core/programs.ts";
 import { BODIES, CLASSES } from "./bodies.ts";

@@ -6,8 +6,8 @@
  *     %1 = const "id"
  *     %2 = load %0[%1]
  */
-import { printReason } from "../../model/reason.ts";
-import type { Arguments, IrFunction, Constant, Instruction, Block, Temp } from "./ir.ts";
+import { printReason } from "../../plugin/model/reason.ts";
+import type { Arguments, IrFunction, Constant, Instruction, Block, Temp } from "../../plugin/core/ir/ir.ts";
 
 /** Prints a function, with the functions that it creates. */
 export function printCode(code: IrFunction): string {

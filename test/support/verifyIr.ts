@@ -12,9 +12,9 @@
  *     %0 = get m
  *     br L0 %1
  */
-import { operandsOf } from "./uses.ts";
-import { printPlace, type Span } from "../../model/span.ts";
-import type { IrFunction, Instruction, Label, Block, Slot, Temp } from "./ir.ts";
+import { operandsOf } from "../../plugin/core/ir/uses.ts";
+import { printPlace, type Span } from "../../plugin/model/span.ts";
+import type { IrFunction, Instruction, Label, Block, Slot, Temp } from "../../plugin/core/ir/ir.ts";
 
 /** What is visible at a point of a function. */
 interface Scope {

@@ -34,7 +34,7 @@ function createHost(): ts.CompilerHost {
     path.endsWith("/package.json")
       ? JSON.stringify({ ...readPackage(posix.dirname(path)), typesVersions: undefined })
       : ts.sys.readFile(path);
-  const fileExists = (path: string): boolean => !/\.[cm]?tsx?$/.test(path) && ts.sys.fileExists(path);
+  const fileExists = (path: string): boolean => !/\.d\.[cm]?ts$/.test(path) && ts.sys.fileExists(path);
   return { ...ts.createCompilerHost(OPTIONS), readFile, fileExists, jsDocParsingMode: ts.JSDocParsingMode.ParseNone };
 }
 

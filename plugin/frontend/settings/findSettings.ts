@@ -194,7 +194,7 @@ function escapedBy(program: ts.Program, shared: Shared, node: ts.Node): Origin |
   if (!isValue || staysTraceable(node)) return undefined;
   const origin = sharedOrigin(program, shared, node);
   if (origin === undefined || origin.madeBy !== undefined) return undefined;
-  // The package's own call is judged as a whole: `format(date, { locale: de })` changes no setting.
+  // The package's own call is checked as a whole: `format(date, { locale: de })` changes no setting.
   const call = ts.findAncestor(node.parent, (outer) => !isData(outer));
   if (call && ts.isCallOrNewExpression(call) && sharedOrigin(program, shared, call.expression)) return undefined;
   return canConfigure(program.getTypeChecker(), node, origin) ? origin : undefined;

@@ -8,8 +8,7 @@
 import { ts } from "ts-morph";
 import { contains } from "../syntax/contains.ts";
 import { isWrapper } from "../syntax/references.ts";
-import { declarationOf, rootOf } from "./operandSources.ts";
-import { isAccess } from "../desugar/nodes.ts";
+import { declarationOf, isAccess, rootOf } from "./operandSources.ts";
 
 const { AmpersandAmpersandToken, BarBarToken, EqualsEqualsEqualsToken, TrueKeyword } = ts.SyntaxKind;
 

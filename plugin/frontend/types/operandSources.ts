@@ -5,7 +5,6 @@ import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { isOfPackage } from "./packageSearch.ts";
 import { isCallableType, isScalar, membersOf } from "./typeKinds.ts";
-import { isAccess } from "../desugar/nodes.ts";
 
 /**
  * Tests for an import or a top-level name, for a part of one, and for a list that holds one. A look-up such as
@@ -108,6 +107,10 @@ function isPassedOn({ parent }: ts.Node): boolean {
 
 export function rootOf(node: ts.Node): ts.Node {
   return isAccess(node) ? rootOf(node.expression) : node;
+}
+
+export function isAccess(node: ts.Node): node is ts.AccessExpression {
+  return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);
 }
 
 export function objectTypesOf(node: ts.Node, checker: ts.TypeChecker): readonly ts.Type[] {

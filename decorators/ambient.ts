@@ -41,6 +41,8 @@ export interface Ambient {
   binding?: object | undefined;
   /** True while no call may reach the object behind a sink. */
   mutesSinks?: boolean | undefined;
+  /** The sinks that have been created, each with the module that has called `sink`. */
+  sinks?: { readonly module: string | undefined; readonly sink: WeakRef<object> }[];
   /** True once a loader has bound a module. */
   isLoaded?: true;
   /** The modules that a loader has bound. */
@@ -71,6 +73,13 @@ export function boundGlobals(): Pick<typeof globalThis, "Promise"> {
 
 /** Marks promises and timer handles. State may hold them, but only the host sees their content. */
 export const OPAQUE = Symbol.for("riven.opaque");
+
+/** The static member through which a loader lets the runtime reach the `#` fields of a class that it does not lower. */
+export const PRIVATE_FIELDS = Symbol.for("riven.privateFields");
+
+export type PrivateFields = {
+  readonly [name: string]: readonly [read: (owner: object) => unknown, write: (owner: object, value: unknown) => void];
+};
 
 /** Begins the name of each property in which a loader exposes what the engine would hide from the membrane. */
 export const HIDDEN = "#private ";

@@ -21,8 +21,8 @@ export interface NodeBinding {
   peers(role: RoleClass): unknown;
   /** Returns a sender to another component of the same node. Only generated code uses it. */
   component(name: string): unknown;
-  /** Returns a `Port` whose calls have this deadline, in milliseconds. */
-  port(name: string, deadline: number): unknown;
+  /** Returns a `Port` whose calls have this deadline, in milliseconds, or else the default one. */
+  port(name: string, deadline: number | undefined): unknown;
   /** Returns a new `Journal`. */
   journal(): unknown;
   /** Returns the role's one-shot timers as a `Timers` object. */

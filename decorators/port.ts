@@ -15,7 +15,7 @@ export type Port<T> = T & { readonly [IS_PORT]?: true };
  * and supply the implementation in the `ports` of the system or of `start`.
  *
  * Each method that a handler calls takes plain data, and returns a promise of plain data. A call runs at most once,
- * outside the handler. After its deadline, the outcome is unknown.
+ * outside the handler. After its deadline, the outcome is unknown. A service on threads has none by default.
  *
  * @throws RangeError when the deadline is not a positive, finite number.
  * @example
@@ -29,5 +29,6 @@ export type Port<T> = T & { readonly [IS_PORT]?: true };
  */
 export function port<T extends object>(name: string, options: Pick<AskOptions, "deadline"> = {}): Port<T> {
   if (!isInsideNode()) return standIn(unconnectedPort(name)) as Port<T>;
-  return currentBinding("port").port(name, deadlineOf(`the port ${name}`, options)) as Port<T>;
+  const deadline = options.deadline === undefined ? undefined : deadlineOf(`the port ${name}`, options);
+  return currentBinding("port").port(name, deadline) as Port<T>;
 }

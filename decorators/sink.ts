@@ -1,5 +1,6 @@
 /** Sinks: objects that handlers write to, and from which nothing comes back. */
 import { ambient } from "./ambient.ts";
+import { callerFile } from "./callerFile.ts";
 import { descriptorOf } from "./metadata.ts";
 
 declare const IS_SINK: unique symbol;
@@ -16,6 +17,8 @@ export type Sink<T> = T & { readonly [IS_SINK]?: true };
 
 /** The key under which a sink gives its object to another sink, as in `log.info.bind(log)`. */
 const TARGET = Symbol.for("riven.sinks.target");
+
+const REPLACEMENT = Symbol.for("riven.sinks.replacement");
 
 /** Deeper data is cut off, so that copying it cannot overflow the stack. */
 const MAX_DEPTH = 100;
@@ -45,7 +48,23 @@ const MAX_DEPTH = 100;
  * ```
  */
 export function sink<T extends object>(target: T | null | undefined): Sink<T> {
-  return wrap(target, undefined) as Sink<T>;
+  const wrapper = wrap(target, undefined) as Sink<T>;
+  const sinks = (ambient.sinks ??= []);
+  if (sinks.length < MOST_LISTED) sinks.push({ module: callerFile(sink), sink: new WeakRef(wrapper) });
+  return wrapper;
+}
+
+/** The list lets a service's threads find the sinks that no module exports. A constructor may create any number. */
+const MOST_LISTED = 1000;
+
+/** Lets another object take all uses of a sink. */
+export function redirectSink(wrapper: object, replacement: object): void {
+  Reflect.set(wrapper, REPLACEMENT, replacement);
+}
+
+/** Returns the object behind a sink. */
+export function targetOfSink(wrapper: unknown): unknown {
+  return Reflect.get(Object(wrapper) as object, TARGET);
 }
 
 /** Runs `work` without any call reaching the object behind a sink. */
@@ -98,8 +117,10 @@ function wrap(target: unknown, receiver: unknown): unknown {
     if (refusals !== before) throw new CallbackRefusal();
     return result;
   };
-  return new Proxy((...args: unknown[]) => wrap(apply(args), undefined), {
-    get(_, name) {
+  let replacement: ((...args: unknown[]) => unknown) | undefined;
+  return new Proxy((...args: unknown[]) => replacement?.(...args) ?? wrap(apply(args), undefined), {
+    get(_, name): unknown {
+      if (replacement !== undefined) return Reflect.get(replacement, name);
       if (name === TARGET) return target;
       if (name === Symbol.toPrimitive) return () => "[sink]";
       // With `then`, a sink would pass for a promise.
@@ -111,7 +132,9 @@ function wrap(target: unknown, receiver: unknown): unknown {
     },
     has: (wrapper, name) => name === TARGET || name in wrapper,
     set(_, name, value) {
-      attempt((object) => Reflect.set(object, name, copy(value)));
+      if (name === REPLACEMENT) replacement = value as typeof replacement;
+      else if (replacement !== undefined) Reflect.set(replacement, name, value);
+      else attempt((object) => Reflect.set(object, name, copy(value)));
       return true;
     },
   });

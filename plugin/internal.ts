@@ -62,6 +62,7 @@ export { importOf } from "./frontend/inPlace/compiledPure.ts";
 export { configurationOf, locateApplication, openApplication } from "./frontend/inPlace/application.ts";
 export { type CompileResult, emptyResult } from "./compileResult.ts";
 export { OUTPUT_FOLDER, outputIndex } from "./generateOutput.ts";
+export { checkPlain } from "./checkPlain.ts";
 export { compile } from "./compile.ts";
 export { compileForThreads } from "./compileForThreads.ts";
 export { type ProvedService, provedAmong } from "./model/serviceVerdict.ts";

@@ -39,6 +39,7 @@ export function listParts(
     membrane: stores || components.some(({ partitioning }) => partitioning?.replication?.borrowing !== undefined),
     durable: stores,
     coordination: components.some(needsCoordination),
+    service: Object.values(schema.roles).some((role) => role.emits === true || handlesOf(role).length > 0),
     // An application validates its own calls, but no other messages.
     validation: protocol.roles.some(({ name, isService }) => !isService && schema.roles[name]?.isImplicit !== true),
   };

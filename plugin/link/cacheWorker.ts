@@ -7,38 +7,57 @@ import { writeProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
 import { lookupsOfFolder } from "./lookups.ts";
 
-/**
- * @param mustBeAnalysed Writes nothing, and returns false, if the program has a source that the build has not seen. A
- *   new `helper.ts` beside `helper/index.ts` changes no digest.
- * @param checkApplication Throws if the application configures a package of the threads. Returns the files that it may have read.
- */
-export async function cacheWorker(
-  modules: WorkerModules,
-  { outfile, conditions }: { readonly outfile: string; readonly conditions: readonly string[] },
-  mustBeAnalysed: boolean,
-  checkApplication?: () => Promise<readonly string[]>,
-): Promise<boolean> {
-  const output = modules.rewritten && dirname(modules.rewritten);
+export interface CacheOptions {
+  readonly outfile: string;
+  readonly conditions: readonly string[];
+  /** Writes nothing if the program has a source that the build has not seen, as a new `helper.ts` beside `helper/index.ts`. */
+  readonly mustBeAnalysed: boolean;
+  /** Throws if the application configures a package of the threads. Returns the files that it may have read. */
+  readonly checkApplication: () => Promise<readonly string[]>;
+  /** Present if a plain service has been proved, and has no current build. */
+  readonly proof?: Proof | undefined;
+  /** The texts of further files for the program's folder, by name. One without a text is removed. */
+  readonly companions: { readonly [name: string]: string | undefined };
+}
+
+export interface Proof {
+  /** The time at which it began, and the absolute paths of the files that it has read. */
+  readonly begun: number;
+  readonly inputs: readonly string[];
+  /** The text of the service's plain module. */
+  readonly text: string;
+}
+
+/** Returns false if it has written nothing. */
+export async function cacheWorker(modules: WorkerModules, settings: CacheOptions): Promise<boolean> {
+  const { outfile, conditions, mustBeAnalysed, checkApplication, proof, companions } = settings;
+  const built = modules.rewritten ?? modules.plain?.module;
   // An edit of a module that only declares types changes the schema, and so needs a build too.
-  const analysed = output === undefined ? [] : filesOfBuild(output);
+  const analysed = proof?.inputs ?? (built === undefined ? [] : filesOfBuild(dirname(built)));
   const isUnanalysed = (path: string): boolean =>
     /\.[cm]?ts$/.test(path) && !isRivenFile(path) && !analysed.includes(path);
   // Another process may be loading the present files. The draft is as deep as they are, so its source map fits.
   const draft = mkdtempSync(`${dirname(outfile)}-`);
   try {
-    const begun = statSync(draft).ctimeMs;
+    const begun = proof?.begun ?? statSync(draft).ctimeMs;
     const name = basename(outfile);
-    const options = { outfile: join(draft, name), conditions };
+    const overlay = proof === undefined || built === undefined ? {} : { [built]: proof.text };
+    const options = { outfile: join(draft, name), conditions, overlay };
     const program = await linkWorker(modules, options);
     if (mustBeAnalysed && program.inputs.some(isUnanalysed)) return false;
     writeProgram(program, options);
     const configuration = [...new Set(program.inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);
     const manifest = recordInputs([...program.inputs, ...program.lookups, ...configuration, ...analysed], begun);
-    const application = program.lookups.some(isOfPackage) ? await checkApplication?.() : undefined;
+    const application = program.lookups.some(isOfPackage) ? await checkApplication() : undefined;
     const { inputs: read } = recordInputs(application ?? [], begun);
     writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify({ ...manifest, configuration: read }));
-    for (const file of [`${name}.map`, name, MANIFEST_FILE])
-      renameSync(join(draft, file), join(dirname(outfile), file));
+    const written = [`${name}.map`, name];
+    for (const [file, text] of Object.entries(companions)) {
+      if (text === undefined) rmSync(join(dirname(outfile), file), { force: true });
+      else writeFileSync(join(draft, file), text);
+      if (text !== undefined) written.push(file);
+    }
+    for (const file of [...written, MANIFEST_FILE]) renameSync(join(draft, file), join(dirname(outfile), file));
     return true;
   } finally {
     rmSync(draft, { recursive: true, force: true });

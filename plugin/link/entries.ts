@@ -14,6 +14,7 @@ const PART_MODULES = {
   membrane: "runtime/parts/membrane/membranePart",
   durable: "runtime/parts/durable/durability/durablePart",
   coordination: "runtime/parts/coordination/channels/coordinationPart",
+  service: "runtime/parts/callbacks/servicePart",
   validation: "runtime/schema/inputRules",
 };
 
@@ -28,10 +29,18 @@ export interface WorkerEntry {
   readonly rewritten: string | undefined;
   /** Stands for the manifest beside that module. */
   readonly build?: BuiltParts | undefined;
+  /** Present for a plain service: its name, and the absolute path of a module like `rewritten/service.ts`. */
+  readonly plain?: { readonly module: string; readonly name: string } | undefined;
 }
 
-export function printWorkerEntry({ roles, rewritten, build }: WorkerEntry): string {
-  return `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};
+export function printWorkerEntry({ roles, rewritten, build, plain }: WorkerEntry): string {
+  const runner = `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};`;
+  if (plain !== undefined)
+    return `${runner}
+    import { linkPlain } from ${quote(ownModule("runtime/parts/plain/plainPart"))};
+    import built from ${quote(plain.module)};
+    await runWorker(linkPlain(built.plain[${quote(plain.name)}]));`;
+  return `${runner}
     ${printModules(roles)}
     ${printRewritten(rewritten)}
     ${printParts(build ?? manifestBeside(rewritten))}

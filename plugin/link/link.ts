@@ -27,8 +27,8 @@ export interface BundleOptions {
   readonly rewrite?: (path: string, text: string) => string | Promise<string>;
   /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
   readonly overlay?: { readonly [path: string]: string };
-  /** Does not bind the modules to the host, so that they keep the engine's own promises, timers and clock. */
-  readonly isPlain?: boolean;
+  /** Unless they are bound to the host, the modules keep the engine's own promises, timers and clock. @defaultValue "host" */
+  readonly binding?: "host" | "records" | "none";
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
   /** Further conditions for the exports of packages. */
@@ -190,6 +190,8 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
       if (Object.keys(overlay).length === 0) return;
       builder.onResolve({ filter: /./ }, ({ path, kind, importer, resolveDir }) => {
         const isFromOverlay = Object.hasOwn(overlay, importer);
+        if (isFromOverlay && path.startsWith("file:"))
+          return builder.resolve(fileURLToPath(path), { kind, resolveDir });
         if (!path.startsWith(".") && !isAbsolute(path)) return undefined;
         const absolute = resolve(isFromOverlay ? dirname(importer) : resolveDir, path);
         const stem = absolute.replace(/\.m?[jt]s$/, "");
@@ -204,7 +206,7 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
 }
 
 function sources(options: BundleOptions, inputs: Set<string>): Plugin {
-  const { rewrite, overlay, standaloneRoot, tsconfig, withRiven, isPlain = false } = options;
+  const { rewrite, overlay, standaloneRoot, tsconfig, withRiven, binding = "host" } = options;
   return {
     name: "sources",
     setup(builder) {
@@ -223,8 +225,10 @@ function sources(options: BundleOptions, inputs: Set<string>): Plugin {
         // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
         const { buildSync } = builder.esbuild;
-        const binding = { buildSync, tsconfig: tsconfig ?? findUp("tsconfig.json", dirname(path)) };
-        const bound = isProjectModule(path) && !isPlain ? bindModule(prelude + text, path, binding) : undefined;
+        const configuration = tsconfig ?? findUp("tsconfig.json", dirname(path));
+        const settings = { buildSync, tsconfig: configuration, onlyRecords: binding === "records" };
+        const isBound = isProjectModule(path) && binding !== "none";
+        const bound = isBound ? bindModule(prelude + text, path, settings) : undefined;
         const contents = bound === undefined ? prelude + text : withInlineMap(bound);
         return { contents, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
       });

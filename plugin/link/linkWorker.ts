@@ -15,7 +15,7 @@ export interface WorkerModules extends WorkerEntry {
 
 export async function linkWorker(
   modules: WorkerModules,
-  options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external" | "conditions">,
+  options: Pick<BundleOptions, "outfile" | "standaloneRoot" | "external" | "conditions" | "overlay">,
 ): Promise<LinkedProgram> {
   const { roles, sources } = modules;
   const entry = printWorkerEntry(modules);
@@ -26,6 +26,7 @@ export async function linkWorker(
       rewrite: (path, text) => replaced.get(path) ?? text,
       tsconfig: undefined,
       withRiven: true,
+      binding: modules.plain === undefined ? "host" : "records",
     });
   const folder = dirname(roles[0] ?? "");
   const external = options.standaloneRoot === undefined ? undefined : (options.external ?? []);

@@ -19,6 +19,7 @@ import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
 import { writtenNames } from "./binding/renamedVariables.ts";
 import { parseModule } from "./binding/syntax.ts";
+import { exposePrivateFields } from "./binding/exposePrivateFields.ts";
 import { exposeState } from "./binding/exposeState.ts";
 import { dependsOnRiven, moduleNameOf, packageOf, readPackage } from "./packageOf.ts";
 import { traceToProtocol } from "./sourceMaps.ts";
@@ -39,6 +40,8 @@ export interface BindOptions {
   readonly tsconfig?: string | undefined;
   /** Adds no branch or function that coverage would count. Stack traces then omit the callers that wait. */
   readonly isCovered?: boolean;
+  /** For a plain service: leaves the code as it is, and only makes its constants and `#` fields known. */
+  readonly onlyRecords?: boolean;
 }
 
 /** Follows each bound module. `$riven` is hoisted, because a cyclic import can call a module's functions before it runs. */
@@ -98,13 +101,12 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const url = MAP_COMMENT.exec(source)?.[1];
   const writtenName = writtenNames(edits.source, () => readMap(file, url));
   const constants = recordConstants(program, paths, edits, writtenName);
-  const state = exposeState(paths, edits, writtenName);
-  const passes = [
-    constants.edit,
-    state.edit,
-    lowerAsync(paths, edits, options?.isCovered),
-    bindReferences(paths, edits, options?.isCovered),
-  ];
+  const { isCovered, onlyRecords = false } = options ?? {};
+  const state = onlyRecords ? undefined : exposeState(paths, edits, writtenName);
+  const passes =
+    state === undefined
+      ? [constants.edit, exposePrivateFields(edits)]
+      : [constants.edit, state.edit, lowerAsync(paths, edits, isCovered), bindReferences(paths, edits, isCovered)];
   let separators = 0;
   for (const path of paths) {
     const { count } = edits;
@@ -116,7 +118,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   }
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
-  const epilogue = constants.finish() + state.finish() + recordModule(file, constants.names);
+  const epilogue = constants.finish() + (state?.finish() ?? "") + recordModule(file, constants.names);
   const map = mapOf(edits, file, url);
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,

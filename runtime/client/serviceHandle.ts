@@ -11,7 +11,16 @@ import type { Remote } from "./clientTypes.ts";
  * A running service. It has the `@Ask` methods of the class `R`, each of which returns a promise. With `await using`,
  * it stops at the end of its block.
  */
-export type RunningService<R> = Remote<R> & Disposal;
+export type RunningService<R> = (R extends { emit: unknown; removeAllListeners: unknown }
+  ? Omit<Remote<R>, EmitterMember> & Pick<R, keyof R & EmitterMember>
+  : Remote<R>) &
+  Disposal;
+
+/** The listeners of a class that extends `EventEmitter` stay with the application. A project may lack Node's types. */
+type EmitterMember =
+  | ("on" | "once" | "off" | "emit" | "addListener" | "prependListener" | "prependOnceListener" | "removeListener")
+  | ("removeAllListeners" | "listeners" | "rawListeners" | "listenerCount" | "eventNames")
+  | ("setMaxListeners" | "getMaxListeners");
 
 /** `AsyncDisposable`, if the project's libraries declare it. */
 type Disposal = SymbolConstructor extends { readonly asyncDispose: infer Key extends symbol }
@@ -26,14 +35,14 @@ export interface Lifetime {
 
 const lifetimes = new WeakMap<object, Lifetime>();
 
-export function createHandle<R>(methods: object, lifetime: Lifetime): RunningService<R> {
-  const handle = { ...methods, [Symbol.asyncDispose]: () => lifetime.stop() };
+export function createHandle<R>(methods: object, lifetime: Lifetime, emitter: object = {}): RunningService<R> {
+  const handle = Object.assign(emitter, methods, { [Symbol.asyncDispose]: () => lifetime.stop() });
   lifetimes.set(handle, lifetime);
   return handle as RunningService<R>;
 }
 
 /**
- * Lets the pending calls of a service finish, for up to twenty seconds. It then ends the threads and unlocks the data
+ * Lets the pending calls and timeouts of a service finish, for up to twenty seconds. It then ends the threads and unlocks the data
  * directory, or disconnects from the cluster. Later calls reject with `NotSent`.
  *
  * A script need not call this, because a service on threads keeps the process alive only while a call is pending.

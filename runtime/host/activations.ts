@@ -16,6 +16,7 @@ import type { ContinuationScheduler, Thenable, TimerChange, TimerClock } from ".
 import { NATIVE_PROMISE, printableError, isStackOverflow } from "./thrownErrors.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
 import type { EntryPoint, StepOutcome } from "./interfaces/step.ts";
+import type { NativeScheduler } from "./interfaces/servicePart.ts";
 import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "./scope/hostScope.ts";
@@ -45,6 +46,7 @@ export interface ActivationParts {
   readonly outbox: Outbox;
   readonly scope: HostScope;
   readonly continuations: ContinuationScheduler | undefined;
+  readonly native: NativeScheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly oneShots: NamedTimers | undefined;
   readonly durability: ActivationLog | undefined;
@@ -164,7 +166,7 @@ export class Activations {
     for (const { handler, key, milliseconds } of changes) {
       if (clock === undefined) throw new Error("A handler set a timer, but this host has no clock.");
       if (milliseconds === undefined) clock.clear(handler, key);
-      else clock.set(handler, key, milliseconds);
+      else if (milliseconds !== Infinity) clock.set(handler, key, milliseconds);
     }
   }
 
@@ -280,7 +282,7 @@ export class Activations {
         if (from !== undefined) this.#parts.continuations.follow(result);
         return undefined;
       }
-      if (isPromise(result)) throw new TypeError(NATIVE_PROMISE);
+      if (isPromise(result)) return this.#followNative(entry.name, request, result as Thenable);
       if (request === undefined) return result;
       // No rollback would withdraw the reply.
       if (isServer && !this.#canUndo() && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
@@ -301,6 +303,15 @@ export class Activations {
     if (guard === undefined) continuations.drain();
     else guard(() => continuations.drain());
     continuations.conclude();
+  }
+
+  #followNative(name: string, request: Request | undefined, result: Thenable): undefined {
+    const { native } = this.#parts;
+    if (native === undefined) throw new TypeError(NATIVE_PROMISE);
+    native.follow(name, result, (outcome) => {
+      if (request !== undefined) this.#answer(request, outcome);
+      else if ("error" in outcome) this.#reject(name, outcome.error, undefined);
+    });
   }
 
   #completeLater(result: Thenable): void {

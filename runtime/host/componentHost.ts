@@ -8,7 +8,8 @@
  *
  * A driver may group activations with `turns`. Any other call is a turn of its own.
  */
-import type { AwaitedEvent } from "./interfaces/asyncPart.ts";
+import type { AwaitedEvent, ContinuationScheduler } from "./interfaces/asyncPart.ts";
+import type { NativeScheduler } from "./interfaces/servicePart.ts";
 import type { Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { EntryPoint } from "./interfaces/step.ts";
 import { InstanceEvent } from "./interfaces/instanceEvent.ts";
@@ -109,12 +110,12 @@ export class ComponentHost extends HostAssembly {
 
   /** Takes the messages of a front, replies, watermarks, and what cannot be delivered. */
   #deliverWithoutHandler(message: Message, from: NodeReference | undefined, refusal: string | undefined): unknown {
-    const { instance, front, routes, continuations, problems } = this;
+    const { instance, front, routes, problems } = this;
     const onward = front && routes.role.handlers.get(message.handler)?.onward;
     if (front && onward && from) return this.#computeAhead(front, onward, message, from);
     const resumption = message.ask === undefined ? undefined : resumptionOf(message.handler);
     if (resumption?.kind === "reply")
-      return this.#resume(message.handler, () => continuations?.receiveReply(resumption.handler, message));
+      return this.#resume(message.handler, () => this.#scheduler?.receiveReply(resumption.handler, message));
     const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
     const reason = from === undefined ? stranger : (refusal ?? `${printInstance(instance)} does not handle it`);
     if (message.handler !== WATERMARK_PASSED)
@@ -171,7 +172,12 @@ export class ComponentHost extends HostAssembly {
   argumentsOf(message: Message): readonly unknown[] {
     const { handler, from } = message;
     const list = takingPayload((...values) => values, this.routes.role.handlers.get(handler)?.parameters);
-    return list.call(this.view, this.decoderOf(handler)(message), this.references.find(from)) as readonly unknown[];
+    const values = list.call(this.view, this.decoderOf(handler)(message), this.references.find(from)) as unknown[];
+    return this.service?.argumentsOf(handler, values) ?? values;
+  }
+
+  get #scheduler(): ContinuationScheduler | NativeScheduler | undefined {
+    return this.continuations ?? this.service?.native;
   }
 
   /** See {@link Scheduler.awaited}. */
@@ -181,7 +187,12 @@ export class ComponentHost extends HostAssembly {
 
   /** See {@link Scheduler.hasUnfinishedWork}. */
   get hasUnfinishedWork(): boolean {
-    return this.continuations?.hasUnfinishedWork() === true;
+    return this.#scheduler?.hasUnfinishedWork() === true;
+  }
+
+  /** See {@link ContinuationScheduler.timeouts}. */
+  get timeouts(): Iterable<object> {
+    return this.#scheduler?.timeouts() ?? [];
   }
 
   /** The start or recovery handlers, which must be fired in this order before any other activation. */
@@ -197,6 +208,7 @@ export class ComponentHost extends HostAssembly {
   start(recovers = this.recovered): void {
     this.hasNodeRunBefore = recovers;
     this.startTimers();
+    this.service?.start();
     for (const handler of this.#startHandlers(recovers)) this.fire(handler);
   }
 

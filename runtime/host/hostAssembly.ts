@@ -11,14 +11,17 @@
  * | `by: "id"` | ownership check | stops a partition that touches the entry of another |
  * | a write to a field that all partitions read | coordination | runs that handler on all of them, in a *round* |
  * | `borrows: ["transfer"]` | coordination | runs `transfer` on the coordinator, on copies of entries (a *loan*) |
+ * | `this.emit(…)`, or a plain service | service adapter | passes events and the calls of handles to the application |
  * | `ahead`, for a `pure` call | *front* | computes the call early; the role then finds it *precomputed* |
  */
 import { withBinding, type NodeBinding } from "../../decorators/binding.ts";
-import { describeDurableClasses } from "../../decorators/markers.ts";
+import { DEFAULT_DEADLINE, describeDurableClasses, describeRole } from "../../decorators/markers.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/conventions.ts";
 import type { ContinuationScheduler } from "./interfaces/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
+import type { ServiceAdapter } from "./interfaces/servicePart.ts";
+import type { Cause } from "../wire/cause.ts";
 import { missingPart, requirePart } from "./interfaces/parts.ts";
 import { HostScope } from "./scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "./scope/hostedGlobals.ts";
@@ -102,6 +105,8 @@ export function entryNamed(name: string, scope?: HandlerPermissions): EntryPoint
   return { name, message: name, decode: bytesOf, scope, drawTest: undefined, loan: undefined };
 }
 
+const CONTINUATION = entryNamed("a continuation");
+
 /** A handler of the component, or a coordination method that replaces it. */
 export interface HostedHandler extends EntryPoint {
   readonly ask: DeployedAsk | undefined;
@@ -154,6 +159,7 @@ export abstract class HostAssembly {
   protected readonly front: Front | undefined;
   protected readonly precomputed: Precomputed | undefined;
   protected readonly continuations: ContinuationScheduler | undefined;
+  readonly service: ServiceAdapter | undefined;
   /** Set at the start. A sibling's log may show this although the instance's own is empty. */
   protected hasNodeRunBefore: boolean | undefined;
   readonly #schema: RoleSchema | undefined;
@@ -182,8 +188,10 @@ export abstract class HostAssembly {
     scope.callPure = (this.front ?? this.precomputed ?? options).callPure;
     const continuations = this.#createScheduler();
     this.continuations = continuations;
-    this.outbox = new Outbox(deployment, instance, routes, scope, () => continuations ?? this.#refuseScheduling());
+    const scheduler = () => continuations ?? this.service?.native ?? this.#refuseScheduling();
+    this.outbox = new Outbox(deployment, instance, routes, scope, scheduler);
     this.references = new References(deployment, instance.node, this.outbox);
+    this.service = deployment.isOnThread === true ? this.#adaptService() : undefined;
     this.coordination = this.#coordinate();
     this.ownership = this.#createOwnershipCheck();
     const watch = role.external ? undefined : guardCode(deployment);
@@ -221,6 +229,7 @@ export abstract class HostAssembly {
       outbox: this.outbox,
       scope,
       continuations,
+      native: this.service?.native,
       ownership: this.ownership,
       oneShots: this.oneShots,
       durability: this.durability,
@@ -266,6 +275,37 @@ export abstract class HostAssembly {
     throw error;
   }
 
+  #adaptService(): ServiceAdapter | undefined {
+    const { deployment, instance, parts, open } = this.options;
+    return parts.service?.({
+      deployment,
+      instance,
+      outbox: this.outbox,
+      references: this.references,
+      open,
+      cause: () => this.scope.cause,
+      activate: (work, cause) => (this.outbox.isOpen ? work() : this.#activate(work, cause)),
+      report: (error) => this.problems.reportFailure({ handler: CONTINUATION.name, error, isAnswered: false }, false),
+      crash: (error) => this.problems.reportStop(error),
+    });
+  }
+
+  /** An exception belongs to the code that has sent, which may catch it. */
+  #activate<T>(work: () => T, cause: Cause | undefined): T | undefined {
+    let outcome = { value: undefined } as { readonly value: T | undefined } | { readonly error: unknown };
+    const event = new InstanceEvent(CONTINUATION, () => {
+      try {
+        outcome = { value: work() };
+      } catch (error) {
+        outcome = { error };
+      }
+    });
+    event.cause = cause;
+    this.run(event);
+    if ("error" in outcome) throw outcome.error;
+    return outcome.value;
+  }
+
   #createOwnershipCheck(): OwnershipCheck | undefined {
     const { deployment, instance, Ownership = OwnershipCheck } = this.options;
     const { role, route, deployed } = this.routes;
@@ -307,7 +347,7 @@ export abstract class HostAssembly {
       },
       onSlow: this.options.onSlow,
       open: this.options.open,
-      onStray: (error) => this.problems.reportFailure({ handler: "a continuation", error, isAnswered: false }, false),
+      onStray: (error) => this.problems.reportFailure({ handler: CONTINUATION.name, error, isAnswered: false }, false),
     });
   }
 
@@ -352,15 +392,17 @@ export abstract class HostAssembly {
     const { id } = this.instance;
     const continuations = this.continuations;
     const { deployment, parts } = this.options;
+    const isLocalService = deployment.isOnThread === true && describeRole(role.roleClass)?.isService === true;
     const binding: NodeBinding = {
       ...own,
       selfId: id,
       peers: (target) => this.references.peers(target),
-      port: (name, deadline) =>
+      port: (name, deadline = isLocalService ? Infinity : DEFAULT_DEADLINE) =>
+        this.service?.port?.(name, deadline) ??
         requirePart(parts, "async", this.instance).bindPort(deployment, this.outbox, name, deadline),
     };
     const run = (): object => {
-      const object = constructComponent(deployed, role.configurations.get(id) ?? [], role);
+      const object = constructComponent(deployed, role.configurations.get(id) ?? [], role, this.service);
       continuations?.drain();
       return object;
     };
@@ -418,8 +460,10 @@ export abstract class HostAssembly {
   }
 
   #findMethods(object: object, names: readonly string[], initial: InitialTimers): (readonly [string, Method])[] {
-    const declared = names.filter((name) => !isInitialTimer(name));
+    const adapted = new Map(names.map((name) => [name, this.service?.methodOf(object, name)]));
+    const declared = names.filter((name) => !isInitialTimer(name) && adapted.get(name) === undefined);
     return [
+      ...[...adapted].filter((entry): entry is [string, Method] => entry[1] !== undefined),
       ...findMethods(object, this.instance, declared, this.options.deployment.table),
       ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
     ];

@@ -1,6 +1,7 @@
 import type { Lookahead } from "./interfaces/lookahead.ts";
+import type { NativeScheduler } from "./interfaces/servicePart.ts";
 import { MessageList, takeMessages, type Arrival } from "../wire/arrival.ts";
-import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
+import { afterMicrotasks, inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Message } from "../wire/message.ts";
 import { turnsByCpuTime, UNLIMITED_TURN, type TurnCheck, type TurnLimit } from "./turnLimit.ts";
 
@@ -31,6 +32,8 @@ export class Inbox {
   depth = 0;
   /** Holds the oldest message until its pure calls are computed. It must be set before any message arrives. */
   lookahead: Lookahead | undefined;
+  /** Says when a message has left microtasks, which must run before the next message, as after a direct call. */
+  native: Pick<NativeScheduler, "hasMicrotasks"> | undefined;
   readonly #recipient: Recipient;
   readonly #limit: TurnLimit;
   /** The batches that are being handled, the index of the next, and the number of messages that they had and have. */
@@ -39,6 +42,7 @@ export class Inbox {
   #currentSize = 0;
   #waiting: Arrival[] = [];
   #waitingSize = 0;
+  #check = UNLIMITED_TURN;
   /** The number of messages before the next check of the turn. */
   #untilCheck = 0;
   #isScheduled = false;
@@ -92,13 +96,29 @@ export class Inbox {
   readonly #turn = (): void => {
     this.#isScheduled = false;
     if (!this.#isOpen) return;
-    this.#isRunning = true;
     if (this.#current.length === 0) this.#takeWaiting();
+    const left = this.depth - this.#waitingSize;
+    this.#check = left > 1 ? this.#limit(this.#currentSize, left) : UNLIMITED_TURN;
+    this.#untilCheck = this.#check.interval;
+    this.#continueTurn();
+  };
+
+  readonly #continueTurn = (): void => {
+    const { native } = this;
+    let hasPaused: boolean;
+    this.#isRunning = true;
     try {
-      this.#work();
+      hasPaused = this.#isOpen && this.#work();
     } finally {
-      this.#isRunning = false;
+      this.#isRunning = native?.hasMicrotasks === true;
     }
+    if (native?.hasMicrotasks !== true) return this.#endTurn();
+    native.hasMicrotasks = false;
+    afterMicrotasks(hasPaused ? this.#continueTurn : this.#endTurn);
+  };
+
+  readonly #endTurn = (): void => {
+    this.#isRunning = false;
     this.#recipient.endTurn();
     const hasArrivals = this.#current.length + this.#waiting.length > 0;
     // Otherwise the lookahead wakes the inbox.
@@ -113,24 +133,27 @@ export class Inbox {
     this.#waitingSize = 0;
   }
 
-  /** Handles messages until none is left, the turn is over, or the next must wait. */
-  #work(): void {
-    const left = this.depth - this.#waitingSize;
-    const check = left > 1 ? this.#limit(this.#currentSize, left) : UNLIMITED_TURN;
-    this.#untilCheck = check.interval;
+  /**
+   * Handles messages until none is left, the turn is over, or the next must wait.
+   *
+   * @returns true if the next waits only for microtasks.
+   */
+  #work(): boolean {
     for (let arrival = this.#current[this.#next]; arrival !== undefined; arrival = this.#current[this.#next]) {
       if (this.#recipient.postpones(arrival)) {
         this.#skip(arrival);
         continue;
       }
-      const continues = this.#handleSome(arrival, check);
+      const continues = this.#handleSome(arrival, this.#check);
       if (arrival.size === 0) {
         this.#next++;
         arrival.finish();
       }
-      if (!continues && this.#next < this.#current.length) return;
+      const mustStop = !continues || this.native?.hasMicrotasks === true;
+      if (mustStop && this.#next < this.#current.length) return continues;
     }
     this.#current = [];
+    return false;
   }
 
   /** A postponed message computes its pure calls itself, when it is handled at last. */
@@ -144,7 +167,7 @@ export class Inbox {
     }
   }
 
-  /** Stops when output has left. Returns false if the turn must end. */
+  /** Stops when output has left, or microtasks must run. Returns false if the turn must end. */
   #handleSome(arrival: Arrival, check: TurnCheck): boolean {
     const { lookahead } = this;
     while (arrival.size > 0) {
@@ -158,7 +181,7 @@ export class Inbox {
       if (message === undefined) return true;
       lookahead?.shift();
       if (!this.#isOpen || this.#isOver(check, taken)) return false;
-      if (hasSent) return true;
+      if (hasSent || this.native?.hasMicrotasks === true) return true;
     }
     return true;
   }

@@ -66,14 +66,13 @@ export class Outbox implements MessageSender {
   readonly #isExternal: boolean;
   readonly #rules: PayloadRules;
   readonly #streams: { readonly [channel in InternalChannel]: ForwardStream };
-  readonly #requireScheduler: () => ContinuationScheduler;
+  readonly #requireScheduler: () => Pick<ContinuationScheduler, "beginRequest">;
   readonly #scope: HostScope;
   readonly #router: Router;
   #batch = emptyBatch();
   #payloadBytes = 0;
   /** The index at which the messages of the running activation begin, or those of the latest one. */
   #mark = 0;
-  /** True while a handler runs, and may send. */
   #isOpen = false;
   #policy: SendPolicy | undefined;
   /** By the placeholder of their result. */
@@ -84,7 +83,7 @@ export class Outbox implements MessageSender {
     instance: DeployedInstance,
     routes: InstanceRoutes,
     scope: HostScope,
-    requireScheduler: () => ContinuationScheduler,
+    requireScheduler: () => Pick<ContinuationScheduler, "beginRequest">,
   ) {
     const stream = (channel: InternalChannel): ForwardStream => ({ channel, sender: instance.number });
     this.#deployment = deployment;
@@ -112,6 +111,11 @@ export class Outbox implements MessageSender {
     this.request = request;
     this.#policy = sendPolicy;
     this.#yielding = undefined;
+  }
+
+  /** True while a handler runs, and may send. */
+  get isOpen(): boolean {
+    return this.#isOpen;
   }
 
   /** Refuses further sends. */

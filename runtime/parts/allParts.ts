@@ -6,7 +6,7 @@ import { durablePart } from "./durable/durability/durablePart.ts";
 import { membranePart } from "./membrane/membranePart.ts";
 import { timersPart } from "./timers/timersPart.ts";
 
-export const ALL_PARTS: Required<Parts> = {
+export const ALL_PARTS: Required<Omit<Parts, "service">> = {
   timers: timersPart,
   async: asyncPart,
   membrane: membranePart,

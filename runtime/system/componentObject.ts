@@ -81,6 +81,7 @@ export function constructComponent(
   { componentClass }: Pick<DeployedComponent, "componentClass">,
   configuration: readonly unknown[],
   { external: isExternal, isSharedAt }: Pick<DeployedRole, "external" | "isSharedAt">,
+  adapter?: { construct(create: (values: readonly unknown[]) => object, values: readonly unknown[]): object },
 ): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
   const holders = new Map<object, string | undefined>();
@@ -88,7 +89,8 @@ export function constructComponent(
   const copies = configuration.map((value, i) =>
     copyTree(value, [], [], { className, instances, holders, isSharedAt: (path) => isSharedAt(i, path) }),
   );
-  const object = new constructor(...copies);
+  const create = (values: readonly unknown[]): object => new constructor(...values);
+  const object = adapter?.construct(create, copies) ?? create(copies);
   if (isExternal) return object;
   separatePrivateFields(object);
   refuseDurableHelpers(object, componentClass);

@@ -10,6 +10,7 @@ import type { ModuleConstant } from "../state/constants/moduleConstant.ts";
 import type { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { DeployedReplication, SealedColumns } from "./coordinationLayout.ts";
 import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
+import type { Packing } from "./packing.ts";
 import type { ErrorClasses } from "./errors.ts";
 import type { SenderRules } from "./senderRules.ts";
 import type { PayloadRules } from "../wire/codec/payloadRules.ts";
@@ -33,6 +34,8 @@ export interface DeployedAsk {
   /** Returns the reason why a value does not have the declared type of the reply. */
   readonly findProblem: (value: unknown) => string | undefined;
   readonly errors: ErrorClasses;
+  /** If present, it copies errors whole, in place of `errors`. */
+  readonly packing: Packing | undefined;
   /** The rules for a reply, and the test for a class whose errors keep their data to themselves. */
   readonly rules: PayloadRules;
   /** The same rules, with attachments. */
@@ -140,6 +143,8 @@ export interface Deployment {
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
   readonly rules: SenderRules;
+  /** See {@link RewrittenSystem.packing}. */
+  readonly packing: Packing | undefined;
   /** The number of nodes of each external role whose entry has no `nodes`. */
   readonly clients: number;
   readonly table: RoutingTable;

@@ -74,6 +74,7 @@ export function layOut(input: LayoutInput): Deployment {
     frozenRoles: rolesToFreeze(rewritten),
     schema,
     rules: senderRulesOf(classTestsOf(schema)),
+    packing: rewritten?.packing,
     clients,
     table,
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
@@ -208,7 +209,7 @@ function deployHandlers(
       message,
       ask,
       isOrdered: trigger?.kind === "message" && trigger.fifo,
-      parameters: trigger?.kind === "message" ? (trigger.parameters ?? derived?.parameters) : undefined,
+      parameters: trigger?.kind === "message" ? (derived?.parameters ?? trigger.parameters) : undefined,
       variant,
       rotates,
       component: to,
@@ -238,7 +239,7 @@ function deployAsk(
   role: string,
   message: string,
   trigger: Trigger | undefined,
-  { schema, errors, validation }: Context,
+  { schema, errors, validation, rewritten }: Context,
 ): DeployedAsk | undefined {
   const { reply, deadline = reply && DEFAULT_DEADLINE } = roleSchemaOf(schema, role)?.handlers[message] ?? {};
   const milliseconds = (trigger?.kind === "message" ? trigger.deadline : undefined) ?? deadline;
@@ -256,6 +257,7 @@ function deployAsk(
     deadline: milliseconds,
     findProblem,
     errors,
+    packing: rewritten?.packing,
     rules,
     threadRules: { ...rules, attaches: true },
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,

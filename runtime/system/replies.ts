@@ -7,7 +7,7 @@
  * For a known id, the reply is `{ value: 10 }`. For another it has no number, so a role that has asked gets a
  * `TypeError` instead: the analysis of its code has relied on the declared type.
  */
-import { describeError, errorClassesOf, errorOfRejection, rejectionOf } from "./errors.ts";
+import { describeError, errorClassesOf, errorOfRejection, rejectionOf, remoteFrames } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
 import { targetOf, type ReferencedNode } from "./targets.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
@@ -79,7 +79,7 @@ export function requestIn(forward: unknown, { roles }: Deployment, { handlers }:
  * declared type.
  */
 export function readReply(
-  { message, codec, errors }: DeployedAsk,
+  { message, codec, errors, packing }: DeployedAsk,
   from: LogicalAddress,
   payload: Encoded,
   findProblem?: DeployedAsk["findProblem"],
@@ -88,9 +88,14 @@ export function readReply(
   try {
     const reply = findProblem === undefined ? codec.read(payload) : codec.readUntrusted(payload, HEADROOM);
     const parts = reply as { readonly [property: string]: unknown };
-    const { value, error, lost } = parts;
+    const { value, error, lost, whole, frames } = parts;
     if (typeof lost === "string")
       return { error: new OutcomeUnknown(`The reply of ${printLogical(from)} to ${message} was dropped: ${lost}.`) };
+    if (whole !== undefined && packing !== undefined) {
+      const copy = packing.unpack(whole as Uint8Array) as Error;
+      if (typeof frames === "string") remoteFrames.set(copy, frames);
+      return { error: copy };
+    }
     if (error !== undefined) return { error: errorOfRejection(parts, errors) };
     problem = findProblem?.(value);
     if (problem === undefined) return { value };
@@ -124,8 +129,10 @@ export function replyTo(
 }
 
 function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | undefined): Uint8Array {
+  const whole = error instanceof Error ? ask.packing?.pack(error) : undefined;
+  const fits = whole !== undefined && whole.length <= MAX_PAYLOAD_BYTES / 2;
   return encodePayload({
-    ...rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask),
+    ...(fits ? { whole } : rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask)),
     ...(frames !== undefined && { frames }),
   });
 }

@@ -4,6 +4,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import type { BuiltSources, ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import type { ExternalEvent, Snapshot } from "../../decorators/snapshot.ts";
 import type { RoutingTable } from "../wire/routing/routingTable.ts";
+import type { Packing } from "./packing.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 
 /** A constructible class: a role that is not external, or one of its components. */
@@ -141,6 +142,8 @@ export interface RewrittenSystem {
   readonly constants?: readonly ModuleConstant[] | undefined;
   /** The exported error classes, by name, for a program that runs without the loader, which would find them. */
   readonly errors?: { readonly [name: string]: { readonly prototype: object } };
+  /** Present for a service on threads. It copies errors, and the instances that keep their classes. @internal */
+  readonly packing?: Packing | undefined;
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */
   readonly schema?: ProtocolSchema;

@@ -40,9 +40,15 @@ export function describeMissingBuild(module: string): string {
   );
 }
 
-/** @throws Error when the build is missing, or is that of another copy of the class. */
-export async function loadBuiltServices(role: RoleClass): Promise<BuiltServices> {
-  const built = attachedBuilds.get(role)?.services ?? (await importBeside(role));
+/** The module that stands for `rewritten/service.ts` after a start that has only proved a plain service. */
+export const PROVED_MODULES = { module: "service.mjs", commonjs: "service.cjs" };
+
+/**
+ * @param proved The folder with {@link PROVED_MODULES}, if there is one.
+ * @throws Error when the build is missing, or is that of another copy of the class.
+ */
+export async function loadBuiltServices(role: RoleClass, proved?: string): Promise<BuiltServices> {
+  const built = attachedBuilds.get(role)?.services ?? (await importBuild(role, proved));
   if (built.roles?.includes(role) === true) return built;
   const base = built.roles?.find((other) => role.prototype instanceof other);
   if (base !== undefined)
@@ -55,12 +61,13 @@ export async function loadBuiltServices(role: RoleClass): Promise<BuiltServices>
   );
 }
 
-async function importBeside(role: RoleClass): Promise<BuiltServices> {
+async function importBuild(role: RoleClass, proved: string | undefined): Promise<BuiltServices> {
   await requireLoadable(role);
   const module = pathOfRole(role);
-  const path = findGenerated(dirname(module), "service", module);
+  const path = proved ? join(proved, PROVED_MODULES.module) : findGenerated(dirname(module), "service", module);
+  const required = proved ? join(proved, PROVED_MODULES.commonjs) : path;
   if (path === undefined) throw new Error(describeMissingBuild(module));
-  return ((await importLike(role, path)) as { readonly default: BuiltServices }).default;
+  return ((await importLike(role, path, required)) as { readonly default: BuiltServices }).default;
 }
 
 /**
@@ -83,10 +90,10 @@ export async function requireLoadable(role: RoleClass): Promise<void> {
 }
 
 /** Uses the module system that has loaded the class, so that a generated module imports the same class. */
-async function importLike(role: RoleClass, path: string): Promise<unknown> {
+async function importLike(role: RoleClass, path: string, required = path): Promise<unknown> {
   if (moduleOfRole(role)?.startsWith("file:") !== true) {
     try {
-      return Module.createRequire(pathOfRole(role))(path);
+      return Module.createRequire(pathOfRole(role))(required);
     } catch (error) {
       // Jest names its ES modules by their paths too.
       if ((error as NodeJS.ErrnoException).code !== "ERR_REQUIRE_ESM") throw error;

@@ -1,5 +1,6 @@
 /** The code of a worker thread. The program that plugin/link/entries.ts writes calls it. */
 import { once } from "node:events";
+import { setTimeout as elapse } from "node:timers/promises";
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import { describeRole } from "../../decorators/markers.ts";
 import { takeThread } from "../state/owner.ts";
@@ -9,6 +10,7 @@ import { watchMethods } from "../host/scope/hostScope.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { initialStateOf } from "../system/initialState.ts";
 import type { Parts } from "../host/interfaces/parts.ts";
+import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import { layOut } from "../system/layOut.ts";
 import { passiveDriver } from "../system/passiveDrivers.ts";
 import { findEmptyContext } from "../wire/asyncContext.ts";
@@ -18,6 +20,7 @@ import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import { digestsOfConstants } from "../state/constants/digests.ts";
 import { noteActivity } from "./activity.ts";
+import { describeBuiltIns } from "./describeBuiltIns.ts";
 import { Backlogs } from "./backlogs.ts";
 import { RemoteCauses } from "./remoteCauses.ts";
 import { withRoutesOf } from "./selectService.ts";
@@ -46,17 +49,18 @@ export interface LinkedWorker {
 export async function runWorker(program: LinkedWorker): Promise<void> {
   const { parts } = program;
   const setup = (workerData as { readonly riven: WorkerSetup }).riven;
-  const { system, data, thread, threads, ports, backlogs, causes, activity } = setup;
+  const { system, data, thread, threads, ports, reports, backlogs, causes, activity } = setup;
   const main = parentPort as MessagePort;
-  const report = (content: WorkerReport): void => main.postMessage(content);
+  const report = (content: WorkerReport): void => reports.postMessage(content);
+  forwardOutput(report);
   watchMethods(noteActivity(activity, (method) => report({ kind: "method", method })));
   takeThread("worker");
   const deployment = deployCopy(system, program);
   await findEmptyContext();
   const instances = instancesOfWorker(deployment, thread, ports.length - 1);
   await once(main, "message"); // inspect
-  const reports = data === undefined ? undefined : parts.durable?.inspectOwnLogs(deployment, data, instances);
-  report({ kind: "done", answer: (reports ?? new Map()) as Answers["inspect"] });
+  const logs = data === undefined ? undefined : parts.durable?.inspectOwnLogs(deployment, data, instances);
+  report({ kind: "done", answer: (logs ?? new Map()) as Answers["inspect"] });
   await once(main, "message"); // open
   let transport: ThreadTransport;
   const runtime: NodeRuntime = new NodeRuntime({
@@ -84,17 +88,17 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
   report({ kind: "done", answer: describe(deployment, instances) });
 
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
+  let hasFinished = false;
   const actions: { readonly [C in LaterCommand]: () => Answers[C] | Promise<Answers[C]> } = {
     start() {
       runtime.start();
       return undefined;
     },
-    finish: () => runtime.finish().then(() => undefined),
+    finish: () => (hasFinished ? runtime.finish() : finish(runtime)).then(() => void (hasFinished = true)),
     settle: () => runtime.settle().then(() => undefined),
     async stop() {
       const dropsWork = runtime.hosts.some((host) => host.hasUnfinishedWork);
       await runtime.stop();
-      await flushOutput();
       return dropsWork;
     },
     async prepareExit() {
@@ -102,7 +106,6 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
       const isUnfinished = hasUnfinishedWork();
       for (const host of runtime.hosts) host.undoStrayWrites();
       await runtime.opened();
-      await flushOutput();
       return isUnfinished || hasUnfinishedWork();
     },
   };
@@ -150,11 +153,29 @@ function warnOfIdlePredictors({ roles, table }: Deployment): readonly string[] {
 
 function describe({ version, constants }: Deployment, instances: readonly DeployedInstance[]): WorkerDescription {
   const nodes = new Set(instances.map(({ node }) => node));
-  return { version, values: [...digestsOfConstants(constants), ...[...nodes].flatMap(initialStateOf)] };
+  return {
+    version,
+    values: [...digestsOfConstants(constants), ...[...nodes].flatMap(initialStateOf)],
+    builtIns: describeBuiltIns(),
+  };
 }
 
-/** The console of a worker writes through the main thread, which might otherwise end before the last lines arrive. */
-async function flushOutput(): Promise<void> {
-  const streams = [process.stdout, process.stderr].filter(({ writableLength }) => writableLength > 0);
-  await Promise.all(streams.map((stream) => new Promise((resolve) => stream.write("", resolve))));
+/** Node's own way is asynchronous, so `process.exit` after an awaited call would lose that call's lines. */
+function forwardOutput(report: (content: WorkerReport) => void): void {
+  for (const stream of ["stdout", "stderr"] as const) {
+    process[stream]._writev = (chunks, done) => {
+      for (const { chunk } of chunks) report({ kind: "output", stream, chunk: chunk as string | Uint8Array });
+      done();
+    };
+  }
+}
+
+/** Waits for the open requests, and for the timeouts that are set by then. One that sets itself again would never end. */
+async function finish(runtime: NodeRuntime): Promise<void> {
+  const end = performance.now() + DRAIN_MILLISECONDS;
+  const timeouts = (): readonly object[] => runtime.hosts.flatMap((host) => [...host.timeouts]);
+  await runtime.finish();
+  const due = new Set(timeouts());
+  while (timeouts().some((timeout) => due.has(timeout)) && performance.now() < end) await elapse(10);
+  if (due.size > 0) await runtime.finish();
 }

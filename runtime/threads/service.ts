@@ -1,5 +1,16 @@
 /** Starts a class that has `@Service` on worker threads. */
+import { EventEmitter } from "node:events";
 import { describeDurable } from "../../decorators/markers.ts";
+import { handlesOf } from "../../decorators/schemaTests.ts";
+import type { BuiltServices } from "../embedded/attachBuild.ts";
+import { parametersOf, withApplicationPort } from "../system/applicationPort.ts";
+import { MAIN } from "../system/defaultRouting.ts";
+import { Packing } from "../system/packing.ts";
+import { describePlain } from "../system/plainSystem.ts";
+import { requireFactories } from "../system/sharedPorts.ts";
+import { ApplicationObjects } from "./applicationObjects.ts";
+import { findSink } from "./findSinks.ts";
+import { converterOf, plainCall, sendingHandles, type Sending } from "./sendArguments.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
 import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import { defaultIds } from "../system/systemNodes.ts";
@@ -25,21 +36,52 @@ export async function startService<R extends object>(
   if (data === undefined && describeDurable(role).length > 0) throw needsDirectory(name);
   const program = await prepareProgram([role], "service", log);
   try {
-    const built = await loadBuiltServices(role);
-    if (data === undefined && built.hasJournals === true) throw needsDirectory(name);
-    const isPartitioned = built.routing.roles[name]?.components["main"]?.partitioned === true;
-    const partitions = (isPartitioned ? await storedPartitions(name, data) : undefined) ?? threads;
+    const built = await loadBuiltServices(role, program.services);
+    const plain = built.plain?.[name];
+    if (data === undefined && plain === undefined && built.hasJournals === true) throw needsDirectory(name);
     if (options.checkSources !== false) requireCurrent(built.sources, role, WITHOUT_SOURCES);
-    const rewritten = withRoutesOf(asRewrite(built), [name]);
-    const system = { name, roles: [{ role, ids: defaultIds(name, 1), configuration: args }] };
-    const settings = { program: program.module, threads, mayExitWhenIdle: true };
+    const rewritten = describeSystem(name, built);
+    const isPartitioned = rewritten.routing.roles[name]?.components[MAIN]?.partitioned === true;
+    const partitions = isPartitioned ? ((await storedPartitions(name, data)) ?? threads) : 1;
+    const { packing = new Packing([]), schema } = rewritten;
+    const emitter = role.prototype instanceof EventEmitter ? new EventEmitter() : undefined;
+    const ids = defaultIds(name, 1);
+    const sinks = plain?.sinks.map((sink) => findSink(sink, role)) ?? [];
+    const self = { role: name, id: ids[0] ?? "" };
+    const objects = new ApplicationObjects({ service: self, emitter, sinks, ports, packing, log });
+    const sending: Sending = { objects, packing, definitions: schema?.definitions ?? {}, partitions };
+    requireFactories(plain?.ports ?? [], ports);
+    const parameters = plain?.parameters ?? schema?.roles[name]?.parameters ?? [];
+    const configuration = converterOf(parameters, sending, Infinity)?.(args) ?? args;
+    const system = { name, roles: [{ role, ids, configuration }] };
+    const settings = { program: program.module, threads, mayExitWhenIdle: true, application: objects };
     const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
     log(describeLayout(name, rewritten, partitions, threads), "info");
-    const methods = methodsOf(role, embedded.connect(APPLICATION), Infinity);
-    return createHandle<R>(methods, { stop: () => embedded.stop({ drain: true }), stopped: embedded.stopped });
+    const methods = methodsOf(role, embedded.connect(APPLICATION), Infinity, (method, call, patient) =>
+      plain === undefined
+        ? sendingHandles(method, parametersOf(schema?.roles[name], method), sending, (values) => call(...values))
+        : plainCall(plain, method, sending, call, patient),
+    );
+    const lifetime = { stop: () => embedded.stop({ drain: true }), stopped: embedded.stopped };
+    return createHandle<R>(methods, lifetime, emitter);
   } finally {
     program.release();
   }
+}
+
+/** Only a service that uses an object of the application pays for the contexts of its calls. */
+function describeSystem(name: string, built: BuiltServices): RewrittenSystem {
+  const plain = built.plain?.[name];
+  const described = plain === undefined ? withRoutesOf(asRewrite(built), [name]) : describePlain(plain);
+  const { schema } = described;
+  const own = schema?.roles[name];
+  const usesObjects = plain !== undefined && plain.sinks.length + plain.ports.length > 0;
+  const emits = own?.emits === true || (plain?.role as NodeClass | undefined)?.prototype instanceof EventEmitter;
+  const callsBack = usesObjects || emits || (own !== undefined && handlesOf(own).length > 0);
+  const rewritten = { ...described, schema: schema && callsBack ? withApplicationPort(schema, name) : schema };
+  // This thread has no loader, so it compares only the constants that are exported.
+  const constants = described.constants?.filter(({ beside }) => beside === undefined);
+  return { ...rewritten, roles: described.roles ?? [plain?.role as NodeClass], constants } as RewrittenSystem;
 }
 
 function needsDirectory(name: string): Error {

@@ -1,4 +1,5 @@
 /** Presents a class that has `@Service` as a system with one node and one client, wherever it runs. */
+import { EventEmitter } from "node:events";
 import { describeHandlers, describeRole } from "../../decorators/markers.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { SERVICE_CLIENT } from "../../decorators/conventions.ts";
@@ -6,6 +7,7 @@ import { NotSent } from "../client/notSent.ts";
 import type { Client } from "../client/clientTypes.ts";
 import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import { passiveDriver } from "../system/passiveDrivers.ts";
+import type { Call } from "./sendArguments.ts";
 import type { BuiltServices } from "../embedded/attachBuild.ts";
 
 export const APPLICATION = passiveDriver(SERVICE_CLIENT, []);
@@ -25,15 +27,25 @@ export function asRewrite(built: BuiltServices): RewrittenSystem {
   return { ...built, components: Object.fromEntries(components), sources: undefined };
 }
 
-type Methods = { readonly [method: string]: (...values: readonly unknown[]) => Promise<unknown> };
+type Methods = { readonly [method: string]: Call };
 
-/** @param deadline That of the methods whose `@Ask` sets none. */
-export function methodsOf(role: NodeClass, client: Client<object>, deadline: number | undefined): Methods {
+/**
+ * @param deadline That of the methods whose `@Ask` sets none.
+ * @param adapt Gets the call of a method, and the same call with that deadline.
+ */
+export function methodsOf(
+  role: NodeClass,
+  client: Client<object>,
+  deadline: number | undefined,
+  adapt: (name: string, call: Call, withDefault: Call) => Call = (_, call) => call,
+): Methods {
   const [node = ""] = client.nodes(role);
   const withOwnDeadline = client.at(role, node) as Methods;
   const withDefault = client.at(role, node, { deadline }) as Methods;
   const triggers = describeHandlers(role);
-  const names = ancestorsOf(role).flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype));
+  const names = ancestorsOf(role).flatMap(({ owner, prototype }) =>
+    owner === EventEmitter ? [] : Object.getOwnPropertyNames(prototype),
+  );
   const methods = names
     .filter((name) => name !== "then" && !(name in Object.prototype))
     .map((name) => {
@@ -41,8 +53,9 @@ export function methodsOf(role: NodeClass, client: Client<object>, deadline: num
       // Types cannot see decorators, so they offer every public method.
       const refuse = (): Promise<never> =>
         Promise.reject(new NotSent(`${name} was not sent: put @Ask() on that method of ${role.name}.`));
-      if (trigger?.kind !== "message") return [name, refuse] as const;
-      return [name, (trigger.isDeadlineSet === true ? withOwnDeadline : withDefault)[name] ?? refuse] as const;
+      const [own, usual] = [withOwnDeadline[name], withDefault[name]];
+      if (trigger?.kind !== "message" || own === undefined || usual === undefined) return [name, refuse] as const;
+      return [name, adapt(name, trigger.isDeadlineSet === true ? own : usual, usual)] as const;
     });
   return Object.fromEntries(methods);
 }

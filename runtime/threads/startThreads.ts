@@ -6,6 +6,7 @@ import { findCallersCopy } from "../state/constants/constantParts.ts";
 import { digestsOfConstant, findDifference, type StartingValue } from "../state/constants/digests.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { partsOfRole } from "../state/constants/roleParts.ts";
+import type { ApplicationPort } from "../system/applicationPort.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { serverInstances } from "../system/targets.ts";
@@ -16,6 +17,7 @@ import { standardLog } from "../embedded/logStream.ts";
 import { availableCores } from "../host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";
 import { CauseTable } from "./causeTable.ts";
+import { describeBuiltIns } from "./describeBuiltIns.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";
 import { systemDataOf } from "./systemData.ts";
 import { ThreadServers } from "./threadServers.ts";
@@ -30,6 +32,8 @@ export interface ThreadSettings {
   readonly threads: number;
   /** Lets the process end while no call is pending. That loses nothing only if every message has a reply. */
   readonly mayExitWhenIdle: boolean;
+  /** Present for a service. */
+  readonly application?: ApplicationPort;
 }
 
 /** Implements `start` of `riven/runtime` with the option `threads`. */
@@ -87,7 +91,7 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   });
   let servers: ThreadServers | undefined;
   try {
-    servers = new ThreadServers(options, workers, backlogs, causes, watch);
+    servers = new ThreadServers(options, workers, backlogs, causes, watch, settings.application);
     const reports = await workers.command("inspect");
     data?.claim(new Map(reports.flatMap((ofWorker) => [...ofWorker])));
     const descriptions = await workers.command("open");
@@ -115,6 +119,13 @@ function requireAgreement(
     throw new Error(
       `The threads of ${system.name} have loaded another rewrite than the one that was given. ` +
         "Pass the default export of the rewritten/index.ts beside its roles, and run riven build.",
+    );
+  }
+  const changed = findDifference(describeBuiltIns(), descriptions[0]?.builtIns ?? []);
+  if (changed !== undefined) {
+    throw new Error(
+      `The application has changed ${changed}, but each thread of ${system.name} has built-ins of its own. Make that ` +
+        "change in a module that the class imports.",
     );
   }
   const known = [...ownValues];

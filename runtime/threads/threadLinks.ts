@@ -27,7 +27,7 @@ export interface ThreadLinksOptions {
   /** Undefined if the system never calls the application back. */
   readonly causes: CauseSlots | undefined;
   /** The receiver must discharge its backlog of `bytes` once it has handled the batch. */
-  readonly onBatch: (batch: Arrival, bytes: number) => void;
+  readonly onBatch: (batch: Arrival, bytes: number, thread: number) => void;
 }
 
 /** Lists the instances of a worker. The partitions of a component have consecutive numbers, and so go to different ones. */
@@ -109,7 +109,7 @@ export class ThreadLinks {
       const frame = ArrayBuffer.isView(posted) ? posted : posted[0];
       const attachments = ArrayBuffer.isView(posted) ? undefined : posted[1].map(receiveAttachments);
       const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, ignore, attachments);
-      onBatch(batch, chargeOf(frame, batch.size, attachments));
+      onBatch(batch, chargeOf(frame, batch.size, attachments), thread);
     });
     return new BatchWriter(this.#numbering, (view, messages, attachments) => {
       backlogs.charge(thread, chargeOf(view, messages, attachments));

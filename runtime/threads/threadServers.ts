@@ -2,6 +2,8 @@
 import { clearInterval, clearTimeout, setInterval, setTimeout } from "node:timers";
 import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import type { PortCalls } from "../host/interfaces/asyncPart.ts";
+import type { ApplicationPort } from "../system/applicationPort.ts";
+import { roleSchemaOf } from "../schema/roleSchema.ts";
 import { serverInstances } from "../system/targets.ts";
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { Message } from "../wire/message.ts";
@@ -14,7 +16,7 @@ import type { CauseTable } from "./causeTable.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import type { Workers } from "./workers.ts";
 import { takeMessages } from "../wire/arrival.ts";
-import { nextTurn } from "../wire/asyncContext.ts";
+import { afterMicrotasks, nextTurn } from "../wire/asyncContext.ts";
 
 type OnAdmitted = (message: Message) => void;
 
@@ -47,6 +49,7 @@ export class ThreadServers implements Servers {
     backlogs: Backlogs,
     causes: CauseTable | undefined,
     watch: ChangeWatch,
+    application: ApplicationPort | undefined,
   ) {
     const { deployment, openPorts, log } = options;
     const thread = workers.ports.length - 1;
@@ -56,14 +59,15 @@ export class ThreadServers implements Servers {
     this.#causes = causes;
     this.#watch = watch;
     const instances = serverInstances(deployment);
-    this.#ports = openPorts?.({ deployment, instances, log, send: (reply) => this.#append(reply) });
+    this.#ports = openPorts?.({ deployment, instances, log, application, send: (reply) => this.#append(reply) });
     this.#links = new ThreadLinks({
       deployment,
       thread,
       ports: workers.ports,
       backlogs,
       causes,
-      onBatch: (batch, bytes) => {
+      onBatch: (batch, bytes, sender) => {
+        workers.receiveReports(sender);
         if (this.#failAfterChange()) return;
         this.#receive(takeMessages(batch));
         // The workers may send more once the application has reacted to these messages.
@@ -150,18 +154,27 @@ export class ThreadServers implements Servers {
     this.#workers.command("prepareExit").then(onAnswers, () => undefined);
   };
 
-  #receive(messages: readonly Message[]): void {
+  /**
+   * Delivers replies and the calls of ports in their order. A caller that subscribes after `await game.join(room)` must
+   * get the next event, so its continuation runs first.
+   */
+  #receive(messages: readonly Message[], start = 0): void {
     const ports = this.#ports;
-    const toClients = ports === undefined ? messages : messages.flatMap((message) => this.#callPort(ports, message));
-    this.#options.toClients(toClients);
+    if (ports === undefined) return this.#options.toClients(messages);
+    const isForPort = (index: number): boolean =>
+      roleSchemaOf(this.#options.deployment.schema, messages[index]?.destination.role ?? "")?.isPort === true;
+    let next = start;
+    for (; isForPort(next); next++) this.#callPort(ports, messages[next] as Message);
+    let end = next;
+    while (end < messages.length && !isForPort(end)) end++;
+    this.#options.toClients(messages.slice(next, end));
+    if (end < messages.length) afterMicrotasks(() => this.#receive(messages, end));
   }
 
-  /** Returns the message unless it calls a port. */
-  #callPort(ports: PortCalls, message: Message): readonly Message[] {
-    const { from, ask } = message;
-    const instances = this.#options.deployment.roles.get(from.role)?.instances.get(from.id);
-    const asker = ask && instances?.[ask.component]?.[ask.partition];
-    return asker === undefined ? [message] : ports.take(asker, [message]);
+  #callPort(ports: PortCalls, message: Message): void {
+    const { from, ask: { component = 0, partition = 0 } = {} } = message;
+    const asker = this.#options.deployment.roles.get(from.role)?.instances.get(from.id)?.[component]?.[partition];
+    if (asker !== undefined) ports.take(asker, [message]);
   }
 
   /** A reply never waits, because the overloaded worker may hold its messages until that very reply arrives. */

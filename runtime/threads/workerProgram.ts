@@ -18,18 +18,30 @@ import type { BuiltSources } from "../../decorators/schema.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
 import { findCurrentSources, pathOfModule } from "../system/requireCurrent.ts";
+import { roleOf } from "../wire/routing/roleHandlers.ts";
 import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
 import { attachedBuilds } from "../embedded/attachBuild.ts";
-import { BUNDLER_HELP, isTypeScript, loadBuiltServices, pathOfRole, requireLoadable } from "./builtServices.ts";
+import {
+  BUNDLER_HELP,
+  isTypeScript,
+  loadBuiltServices,
+  pathOfRole,
+  PROVED_MODULES,
+  requireLoadable,
+} from "./builtServices.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";
 
 /** The request to the child process that compiles the workers' program. */
 export interface ProgramJob {
   /** The paths of the modules that declare the roles. */
   readonly modules: readonly string[];
-  /** With `service`, it first runs `riven build` if the sources are TypeScript and have changed. */
+  /** With `service`, it first proves or builds the class if the sources are TypeScript and have changed. */
   readonly content: "roles" | "rewrite" | "service";
+  /** The name of the first role. */
+  readonly name: string;
+  /** For a compiled service: true if its build says that it runs plain. */
+  readonly isPlain: boolean;
   /** See {@link exportConditions}. */
   readonly conditions: readonly string[];
   /** Stands for the manifest, which compiled modules lack. */
@@ -44,6 +56,8 @@ const PROGRAM_FILE = "worker.mjs";
 
 export interface WorkerProgram {
   readonly module: string | ProgramInMemory;
+  /** The folder that has {@link PROVED_MODULES}, if they replace the build. */
+  readonly services?: string | undefined;
   /** Must be called once the workers have loaded the program. */
   release(): void;
 }
@@ -65,18 +79,20 @@ export async function prepareProgram(
   const embedded = attachedBuilds.get(first)?.program;
   if (embedded !== undefined) return unpack(embedded, first);
   const modules = [...new Set(roles.map(pathOfRole))];
-  const cached = cacheFor(modules, [content, given?.parts]);
-  if (cached !== undefined && isCurrent(readManifest(cached)))
-    return { module: join(cached, PROGRAM_FILE), release: () => undefined };
+  const cached = cacheFor(modules, [content, given?.parts, content === "service" && roleOf(first).name]);
+  if (cached !== undefined && isCurrent(readManifest(cached))) return programIn({ path: cached, release() {} });
   // A build takes seconds, so first make sure that its result can be used.
   if (content === "service") await requireLoadable(first);
   const isCompiledService = content === "service" && !isTypeScript(pathOfRole(first));
-  const build = isCompiledService ? (await loadBuiltServices(first)).sources : given;
+  const compiled = isCompiledService ? await loadBuiltServices(first) : undefined;
+  const build = compiled?.sources ?? given;
+  const { name } = roleOf(first);
+  const isPlain = compiled?.plain?.[name] !== undefined;
   const sources = isTypeScript(pathOfRole(first)) ? undefined : findCurrentSources(build, first);
   const directory = cached === undefined ? directoryForJob(first) : { path: cached, release() {} };
   const outfile = join(directory.path, PROGRAM_FILE);
   try {
-    const request = { modules, content, conditions: exportConditions(), build, sources, outfile };
+    const request = { modules, content, name, isPlain, conditions: exportConditions(), build, sources, outfile };
     const job = previousJob.then(() => runJob(request, first, log));
     previousJob = job.catch(() => undefined);
     await job;
@@ -84,7 +100,13 @@ export async function prepareProgram(
     directory.release();
     throw error;
   }
-  return { module: outfile, release: () => directory.release() };
+  return programIn(directory);
+}
+
+function programIn(directory: TemporaryDirectory): WorkerProgram {
+  const { path } = directory;
+  const services = existsSync(join(path, PROVED_MODULES.module)) ? path : undefined;
+  return { module: join(path, PROGRAM_FILE), services, release: () => directory.release() };
 }
 
 /** Returns undefined without a `node_modules` that may be written to. */

@@ -26,6 +26,8 @@ export interface WorkerSetup {
   /** The option of that name. A service that is not partitioned has one worker, and computes ahead on this many. */
   readonly threads: number;
   readonly ports: readonly (MessagePort | undefined)[];
+  /** Carries each {@link WorkerReport}. */
+  readonly reports: MessagePort;
   /** The memory of `Backlogs`. */
   readonly backlogs: SharedArrayBuffer;
   /** The memory of `CauseTable`, if the system calls the application back. */
@@ -40,6 +42,7 @@ export interface WorkerDescription {
   readonly version: string;
   /** The digests of the constants, and of the initial state of its nodes. */
   readonly values: readonly StartingValue[];
+  readonly builtIns: readonly StartingValue[];
 }
 
 /** The result of each command. A worker answers them in order. */
@@ -51,7 +54,7 @@ export interface Answers {
   readonly start: undefined;
   readonly finish: undefined;
   readonly settle: undefined;
-  /** These two deliver the logs and the console's output, and tell whether a timeout or a port's reply is still due. */
+  /** These two deliver the logs, and tell whether a timeout or a port's reply is still due. */
   readonly stop: boolean;
   readonly prepareExit: boolean;
 }
@@ -59,6 +62,7 @@ export interface Answers {
 export type WorkerCommand = keyof Answers;
 
 export type WorkerReport =
+  | { readonly kind: "output"; readonly stream: "stdout" | "stderr"; readonly chunk: string | Uint8Array }
   | { readonly kind: "log"; readonly line: string; readonly level: "info" | undefined }
   | { readonly kind: "method"; readonly method: string }
   | { readonly kind: "done"; readonly answer: Answers[WorkerCommand] };

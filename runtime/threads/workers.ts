@@ -1,6 +1,6 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { clearInterval, setInterval } from "node:timers";
-import { MessageChannel, Worker, type MessagePort } from "node:worker_threads";
+import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
 import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
@@ -17,6 +17,14 @@ export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" |
 
 type Done = (answer: Answers[WorkerCommand]) => void;
 
+interface RunningWorker {
+  readonly worker: Worker;
+  readonly waiting: Done[];
+  readonly activity: Activity;
+  readonly reports: MessagePort;
+  readonly onReport: (report: WorkerReport) => void;
+}
+
 export class Workers {
   /** The main thread's ports, by thread. */
   readonly ports: readonly (MessagePort | undefined)[];
@@ -24,7 +32,7 @@ export class Workers {
   readonly failed: Promise<Error>;
   /** Ends all workers, and then resolves {@link failed}. */
   readonly fail: (reason: string, cause?: unknown) => void;
-  readonly #workers: readonly { readonly worker: Worker; readonly waiting: Done[]; readonly activity: Activity }[];
+  readonly #workers: readonly RunningWorker[];
   readonly #watch: NodeJS.Timeout;
   #ending: Promise<unknown> | undefined;
   #holds = 0;
@@ -41,23 +49,32 @@ export class Workers {
     this.ports = mesh[count] ?? [];
     this.#workers = mesh.slice(0, count).map((ports, thread) => {
       const activity = new Activity(`Thread ${String(thread + 1)} of ${shared.system.name}`);
-      const setup: WorkerSetup = { ...shared, thread, ports, activity: activity.memory };
+      const { port1: reports, port2 } = new MessageChannel();
+      const setup: WorkerSetup = { ...shared, thread, ports, reports: port2, activity: activity.memory };
       const worker = startWorker(program, setup);
       const waiting: Done[] = [];
-      worker.on("message", (report: WorkerReport) => {
+      const onReport = (report: WorkerReport): void => {
+        if (report.kind === "output") process[report.stream].write(report.chunk);
         if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
         if (report.kind === "method") activity.learn(report.method);
         if (report.kind === "done") waiting.shift()?.(report.answer);
-      });
+      };
+      reports.on("message", onReport).unref();
       worker.on("error", (error: unknown) => this.fail(`a thread failed: ${describeError(error).message}`, error));
       worker.on("exit", (code) => this.fail(`a thread exited with the code ${String(code)}.`));
       worker.unref();
-      return { worker, waiting, activity };
+      return { worker, waiting, activity, reports, onReport };
     });
     const look = (): void => {
       for (const line of this.#workers.flatMap(({ activity }) => activity.look() ?? [])) log(line);
     };
     this.#watch = setInterval(look, LOOK_MILLISECONDS).unref();
+  }
+
+  /** Takes what a thread has reported so far. Its console's lines then precede the replies that followed them. */
+  receiveReports(thread: number): void {
+    const { reports, onReport } = this.#workers[thread] as RunningWorker;
+    for (let next; (next = receiveMessageOnPort(reports)) !== undefined;) onReport(next.message as WorkerReport);
   }
 
   /** Names each thread that is in a method now, in a sentence. */
@@ -103,7 +120,8 @@ export class Workers {
       this.#ending = Promise.all(this.#workers.map(({ worker }) => worker.terminate()));
     }
     await this.#ending;
-    for (const port of this.ports) port?.close();
+    for (const thread of this.#workers.keys()) this.receiveReports(thread);
+    for (const port of [...this.ports, ...this.#workers.map(({ reports }) => reports)]) port?.close();
   }
 }
 
@@ -124,7 +142,7 @@ function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Wor
   const entry = typeof program === "string" ? program : loaderOfProgram();
   return new Worker(entry, {
     workerData: { riven: setup, program },
-    transferList: setup.ports.filter((port) => port !== undefined),
+    transferList: [setup.reports, ...setup.ports.filter((port) => port !== undefined)],
     // The program is compiled and bound, so a worker needs none of the main thread's loaders.
     execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
     // A test runner replaces `process.env`, and Node would copy the original.

@@ -1,11 +1,51 @@
 /** Does the work of `riven build` for a service that starts from its sources, and reports to standard error. */
 import { dirname, join, relative } from "node:path";
 import { coloursFor, isError, renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
-import { checkPackageSettings, openProject, OUTPUT_FOLDER, relativePath, writeEmitted } from "../../plugin/internal.ts";
+import {
+  checkPackageSettings,
+  checkPlain,
+  openProject,
+  OUTPUT_FOLDER,
+  printPlainModule,
+  provedAmong,
+  relativePath,
+  writeEmitted,
+} from "../../plugin/internal.ts";
+import type { Proof } from "../../plugin/link/cacheWorker.ts";
 import { compileCached } from "../build/compilation.ts";
 import { verifyOutput } from "../build/verifyOutput.ts";
 import { explainWriteErrors } from "./folder.ts";
 import { describeVerdict } from "./verify/describeVerification.ts";
+
+/** The two forms of the module that stands for the build of a plain service. */
+export interface ProvedModules extends Omit<Proof, "text"> {
+  readonly module: string;
+  readonly commonjs: string;
+}
+
+/**
+ * Checks one service as `riven check` does, and leaves its tests to `riven build`. Returns undefined unless it runs plain.
+ *
+ * @throws Error with the diagnostics, if one of them is an error.
+ */
+export function proveService(module: string, name: string): ProvedModules | undefined {
+  const begun = Date.now();
+  const opened = openProject(dirname(module));
+  const result = opened.diagnostics === undefined ? checkPlain(opened.project, name) : undefined;
+  const proved = provedAmong(result?.services).find((service) => service.name === name);
+  if (result === undefined || proved === undefined) return undefined;
+  const rendered = renderDiagnostics(result.diagnostics, sourceFiles(result.root, process.cwd()));
+  if (result.diagnostics.some(isError))
+    throw new Error(`riven check has refused ${relative("", module)}.\n\n${rendered}`);
+  if (result.diagnostics.length > 0) process.stderr.write(`${rendered}\n\n`);
+  const { plain, inputs } = proved;
+  return {
+    begun,
+    inputs,
+    module: printPlainModule(plain, "module", name),
+    commonjs: printPlainModule(plain, "commonjs", name),
+  };
+}
 
 /** @throws Error with the diagnostics, if one of them is an error. */
 export function buildService(module: string): void {

@@ -3,12 +3,19 @@
  * runtime/threads/workerProgram.ts. Its argument is a `ProgramJob`. It writes progress to standard error, and the reason
  * for a failure to standard output.
  */
-import { dirname, relative } from "node:path";
-import { findUp, withAncestors } from "../../decorators/manifest.ts";
+import { dirname, join, relative } from "node:path";
+import { findUp, readManifest, withAncestors } from "../../decorators/manifest.ts";
 import { cacheWorker, isBuilt } from "../../plugin/link/cacheWorker.ts";
-import { findSources } from "../../plugin/loader/findSources.ts";
-import { describeMissingBuild, findGenerated, isTypeScript, type ProgramJob } from "../../runtime/threads/index.ts";
+import { findSources, OUTPUT_FOLDER } from "../../plugin/loader/findSources.ts";
+import {
+  describeMissingBuild,
+  findGenerated,
+  isTypeScript,
+  PROVED_MODULES,
+  type ProgramJob,
+} from "../../runtime/threads/index.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
+import type { ProvedModules } from "./buildService.ts";
 
 try {
   await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
@@ -18,34 +25,67 @@ try {
 }
 
 async function prepare(job: ProgramJob): Promise<void> {
-  const { modules, content, build, sources, outfile } = job;
-  const [first = ""] = modules;
-  let hasChecked = false;
-  const link = (mustBeAnalysed: boolean): Promise<boolean> => {
-    const rewritten = findIndex(first, content);
-    if (content !== "roles" && rewritten === undefined) throw new Error(describeMissingBuild(first));
-    const folder = isTypeScript(first) ? dirname(rewritten === undefined ? first : dirname(rewritten)) : sources;
-    const checkApplication = async (): Promise<readonly string[]> => {
-      if (folder === undefined) return [];
-      if (!hasChecked) (await import("./buildService.ts")).requireSharedSettings(folder);
-      return findSources(dirname(findUp("package.json", folder) ?? first));
-    };
-    return cacheWorker({ roles: modules, rewritten, build, sources }, job, mustBeAnalysed, checkApplication);
-  };
-  if (content === "service" && isTypeScript(first)) {
-    const index = findIndex(first, content);
-    if (index !== undefined && isBuilt(first, dirname(index), dirname(outfile)) && (await link(true))) return;
-    process.stderr.write(`Building and verifying ${relative("", first)}. That is needed once after each edit.\n`);
-    tuneV8ForShortRuns();
-    const { buildService } = await import("./buildService.ts");
-    buildService(first);
-    hasChecked = true;
-  }
-  await link(false);
+  const [first = ""] = job.modules;
+  if (job.content !== "service" || !isTypeScript(first)) return void (await linkBuild(job, "any"));
+  const built = findGenerated(dirname(first), "service", first);
+  if (built !== undefined && isBuilt(first, dirname(built), dirname(job.outfile)) && (await linkBuild(job, "same")))
+    return;
+  tuneV8ForShortRuns();
+  const { buildService, proveService } = await import("./buildService.ts");
+  const proved = proveService(first, job.name);
+  if (proved !== undefined) return linkProved(job, proved);
+  process.stderr.write(`Building and verifying ${relative("", first)}. That is needed once after each edit.\n`);
+  buildService(first);
+  await linkBuild(job, "new");
 }
 
-function findIndex(module: string, content: ProgramJob["content"]): string | undefined {
-  if (content === "roles") return undefined;
-  const folders = content === "service" ? [dirname(module)] : withAncestors(dirname(module));
-  return folders.flatMap((folder) => findGenerated(folder, "index", module) ?? [])[0];
+/**
+ * Links the program of a build, and returns whether it has.
+ *
+ * @param build With `same`, it must have seen each source of the program. A `new` one has also checked the application.
+ */
+function linkBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<boolean> {
+  const { modules: roles, content, name, sources } = job;
+  const [first = ""] = roles;
+  const folders = content === "service" ? [dirname(first)] : withAncestors(dirname(first));
+  const isPlain = isTypeScript(first) ? listsAsPlain(first, name) : job.isPlain;
+  const wanted = content === "service" && isPlain ? "service" : "index";
+  const [generated] =
+    content === "roles" ? [] : folders.flatMap((folder) => findGenerated(folder, wanted, first) ?? []);
+  if (content !== "roles" && generated === undefined) throw new Error(describeMissingBuild(first));
+  const folder = isTypeScript(first) ? dirname(generated === undefined ? first : dirname(generated)) : sources;
+  const checkApplication = async (): Promise<readonly string[]> => {
+    if (folder === undefined) return [];
+    if (build !== "new") (await import("./buildService.ts")).requireSharedSettings(folder);
+    return applicationAround(folder);
+  };
+  const plain = wanted === "service" && generated !== undefined ? { module: generated, name } : undefined;
+  const modules = { roles, rewritten: plain === undefined ? generated : undefined, plain, build: job.build, sources };
+  const companions = { [PROVED_MODULES.module]: undefined, [PROVED_MODULES.commonjs]: undefined };
+  return cacheWorker(modules, { ...job, mustBeAnalysed: build === "same", checkApplication, companions });
+}
+
+/** Writes only to the cache. A watcher would take a change of `rewritten/` for another edit, and restart again. */
+async function linkProved(job: ProgramJob, { module, commonjs, ...proof }: ProvedModules): Promise<void> {
+  const { modules: roles, name } = job;
+  const folder = dirname(roles[0] ?? "");
+  const plain = { module: join(folder, "riven-service.mts"), name };
+  await cacheWorker(
+    { roles, rewritten: undefined, plain },
+    {
+      ...job,
+      mustBeAnalysed: false,
+      checkApplication: () => Promise.resolve(applicationAround(folder)),
+      proof: { ...proof, text: module },
+      companions: { [PROVED_MODULES.module]: module, [PROVED_MODULES.commonjs]: commonjs },
+    },
+  );
+}
+
+function listsAsPlain(module: string, service: string): boolean {
+  return readManifest(join(dirname(module), OUTPUT_FOLDER))?.plain?.includes(service) === true;
+}
+
+function applicationAround(folder: string): readonly string[] {
+  return findSources(dirname(findUp("package.json", folder) ?? join(folder, "package.json")));
 }

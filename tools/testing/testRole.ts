@@ -1,6 +1,6 @@
 /** Runs one role as a plain object, without a host or a loader, and lets a test play the rest of the system. */
 import { withBinding, type NodeBinding, type RoleClass } from "../../decorators/binding.ts";
-import { describeHandlers } from "../../decorators/markers.ts";
+import { DEFAULT_DEADLINE, describeHandlers } from "../../decorators/markers.ts";
 import type { Ref } from "../../decorators/references.ts";
 import {
   membershipOf,
@@ -125,7 +125,8 @@ class TestNode<R extends object> implements TestedRole<R> {
         return membershipOf(idsOf(name), (member) => this.ref(role, member), name === ownRole ? selfId : undefined);
       },
       component: () => fail("testRole takes a role as it is written, not a generated component."),
-      port: (name, deadline) => this.#openPort(name, ports[name]?.() ?? unconnectedPort(name), deadline),
+      port: (name, deadline = DEFAULT_DEADLINE) =>
+        this.#openPort(name, ports[name]?.() ?? unconnectedPort(name), deadline),
       journal: () => ({ append: (record: unknown) => void this.journal.push(copyPayload(record)) }),
       timers: () => timers,
     };

@@ -7,6 +7,7 @@
 import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
 import type { DeployedAsk, Deployment } from "../../system/deployment.ts";
+import type { ApplicationPort } from "../../system/applicationPort.ts";
 import type { MessageSender } from "../../system/references.ts";
 import type { DeployedInstance, LogicalAddress } from "../../wire/address.ts";
 import type { Message } from "../../wire/message.ts";
@@ -24,6 +25,8 @@ export interface PortCallsOptions {
   readonly instances: readonly DeployedInstance[];
   readonly send: (reply: Message) => void;
   readonly log: (line: string) => void;
+  /** Present for a service on threads, whose ports belong to the application, and so are not disposed of. */
+  readonly application?: ApplicationPort | undefined;
 }
 
 /** Answers the requests that the instances of one process incarnation make to ports. */
@@ -116,6 +119,8 @@ export interface ContinuationScheduler {
   awaited(): Iterable<AwaitedEvent>;
   /** Tests for an unanswered request, or for a timer that would keep a plain process alive. */
   hasUnfinishedWork(): boolean;
+  /** Lists those of these timers that fire only once, and within the time of a drain. */
+  timeouts(): Iterable<object>;
   /** Registers a request of the running activation, and returns its id with the promise of its reply. */
   beginRequest(ask: DeployedAsk, asked: LogicalAddress, request?: Message): readonly [id: string, reply: Thenable];
   /**

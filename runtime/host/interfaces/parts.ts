@@ -9,6 +9,7 @@ import type { AsyncPart } from "./asyncPart.ts";
 import type { CoordinationPart } from "./coordinationPart.ts";
 import type { DurablePart } from "./durablePart.ts";
 import type { MembranePart } from "./membranePart.ts";
+import type { ServicePart } from "./servicePart.ts";
 import type { TimersPart } from "./timersPart.ts";
 
 export interface Parts {
@@ -17,6 +18,7 @@ export interface Parts {
   readonly membrane?: MembranePart;
   readonly durable?: DurablePart;
   readonly coordination?: CoordinationPart;
+  readonly service?: ServicePart;
 }
 
 export function missingPart(name: keyof Parts, instance: InstanceAddress): Error {

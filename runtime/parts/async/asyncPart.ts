@@ -1,6 +1,7 @@
 /** Connects the continuations of a host with its promises, its held state and its requests. */
 import type { AsyncPart, AwaitedEvent, ContinuationScheduler } from "../../host/interfaces/asyncPart.ts";
 import type { DeployedAsk } from "../../system/deployment.ts";
+import { DRAIN_MILLISECONDS } from "../../system/lifetime.ts";
 import { OutcomeUnknown, readReply, type Outcome } from "../../system/replies.ts";
 import { printLogical, type LogicalAddress } from "../../wire/address.ts";
 import type { Message } from "../../wire/message.ts";
@@ -46,13 +47,21 @@ class HostScheduler extends Continuations implements ContinuationScheduler {
     return false;
   }
 
+  *timeouts(): Iterable<object> {
+    for (const alarm of this.alarms)
+      if (alarm.repeats === false && alarm.milliseconds <= DRAIN_MILLISECONDS && alarm.isAwaitedAtExit?.() === true)
+        yield alarm;
+  }
+
   beginRequest(
     ask: DeployedAsk,
     asked: LogicalAddress,
     request?: Message,
   ): readonly [id: string, reply: HostedPromise] {
     const { promise, resolve, reject } = HostedPromise.withResolvers();
-    const { deadline: milliseconds, message } = ask;
+    const { deadline, message } = ask;
+    // A request that was not sent would otherwise wait for ever.
+    const milliseconds = request === undefined && deadline === Infinity ? 0 : deadline;
     const { payload, destination } = request ?? {};
     let cause: string | undefined;
     const explain = (reason: string): void => void (cause = `before ${reason}`);

@@ -71,6 +71,7 @@ export interface Alarm {
   readonly ring: () => void;
   /** Present on a timer. It is false after `unref()`. */
   readonly isAwaitedAtExit?: () => boolean;
+  readonly repeats?: boolean;
 }
 
 /** A handler gets a warning once this many of its activations have each compared more containers than `SLOW_WORK`. */

@@ -44,6 +44,7 @@ class Timeout {
       milliseconds,
       ring,
       isAwaitedAtExit,
+      repeats,
     };
     if (!this.#isIdle) host.arm(this.#alarm, args.length === 0 ? capturesOf.get(callback) : undefined);
     Object.freeze(this);

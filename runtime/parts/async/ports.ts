@@ -7,13 +7,15 @@ import type { PortCalls, PortCallsOptions } from "../../host/interfaces/asyncPar
 import { roleSchemaOf } from "../../schema/roleSchema.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../../system/deployment.ts";
 import type { MessageSender } from "../../system/references.ts";
+import { APPLICATION_PORT, type ApplicationPort } from "../../system/applicationPort.ts";
+import { requireFactories, SharedPorts } from "../../system/sharedPorts.ts";
 import { targetOf } from "../../system/targets.ts";
 import { describeError } from "../../system/errors.ts";
 import { rejectionTo } from "../../system/rejectionTo.ts";
 import { replyTo, type Request } from "../../system/replies.ts";
 import { PORT_NODE } from "../../system/systemNodes.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../../wire/address.ts";
-import { inContextOf, inEmptyContext } from "../../wire/asyncContext.ts";
+import { inContextOf } from "../../wire/asyncContext.ts";
 import { copyPayload } from "../../wire/codec/messageCodec.ts";
 import { decodePayload } from "../../wire/codec/payloadDecoder.ts";
 import type { Message } from "../../wire/message.ts";
@@ -73,76 +75,69 @@ export function openPorts(options: PortCallsOptions): PortCalls | undefined {
   const called = Object.entries(schema?.roles ?? {})
     .filter(([, role]) => role.isPort && Object.values(role.handlers).some(({ senders }) => senders.some(isLocal)))
     .map(([name]) => name);
-  const missing = called.find((name) => typeof system.ports?.[name] !== "function");
-  if (missing !== undefined)
-    throw new Error(
-      `The port ${missing} has no factory. Pass ports: { ${missing}: () => … } to service(), start() or system().`,
-    );
+  requireFactories(
+    called.filter((name) => name !== APPLICATION_PORT),
+    system.ports,
+  );
   return called.length === 0 ? undefined : new OpenPorts(options);
 }
 
 class OpenPorts implements PortCalls {
   readonly #options: PortCallsOptions;
-  /** The instances of a node share its objects, as the methods of the plain class do. */
-  readonly #services = new Map<string, Promise<object>>();
+  readonly #objects: SharedPorts;
   #isClosed = false;
 
   constructor(options: PortCallsOptions) {
     this.#options = options;
+    this.#objects = new SharedPorts(options.deployment.system.ports, options.log);
   }
 
   take(asker: DeployedInstance, messages: readonly Message[]): readonly Message[] {
     const others: Message[] = [];
     for (const message of messages) {
       if (!isPort(this.#options.deployment, message.destination.role)) others.push(message);
-      else if (!this.#isClosed) void inContextOf(message.cause, () => this.#answer(asker, message));
+      else if (this.#isClosed) continue;
+      else if (message.ask === undefined) inContextOf(message.cause, () => this.#callApplication(message));
+      else void inContextOf(message.cause, () => this.#answer(asker, message));
     }
     return others;
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    const disposals = [...this.#services].map(([subject, service]) =>
+    const { created } = this.#objects;
+    const disposals = [...(this.#options.application === undefined ? created : [])].map(([subject, service]) =>
       disposeInTime(service).catch((error: unknown) =>
         this.#options.log(`${subject} was not disposed of: ${describeError(error).message}`),
       ),
     );
-    this.#services.clear();
+    created.clear();
     await Promise.all(disposals);
   }
 
-  async #answer(asker: DeployedInstance, { destination, handler, payload, ask: address }: Message): Promise<void> {
+  async #answer(asker: DeployedInstance, message: Message): Promise<void> {
     const { deployment, send } = this.#options;
+    const { destination, handler, ask: address } = message;
     const { role: port, node } = destination;
     const ask = deployment.roles.get(port)?.handlers.get(handler)?.ask as DeployedAsk;
     const request = { ask, asker: targetOf(deployment.roles.get(asker.role) as DeployedRole, asker.id), address };
     let reply: Message | undefined;
     try {
-      const service = await this.#serviceOf(asker, port);
-      const value = await callPort(deployment, port, service, handler, decodePayload(payload));
-      reply = replyWith(value, request, node);
+      const result =
+        port === APPLICATION_PORT
+          ? this.#callApplication(message)
+          : callPort(deployment, port, await this.#objects.get(asker, port), handler, decodePayload(message.payload));
+      reply = replyWith(await result, request, node);
     } catch (error) {
       reply = rejectionTo(request, node, error);
     }
     if (reply !== undefined && !this.#isClosed) send(reply);
   }
 
-  #serviceOf(asker: DeployedInstance, port: string): Promise<object> {
-    const subject = `${printLogical(asker)}: the port ${port}`;
-    const known = this.#services.get(subject);
-    if (known !== undefined) return known;
-    const { deployment, log } = this.#options;
-    // The activation that has made the request may still be running, and would capture the factory's timers.
-    // The object serves all requests, so it must not keep the context of the first.
-    const create = (): object => deployment.system.ports?.[port]?.({ role: asker.role, id: asker.id }) ?? {};
-    const created = inEmptyContext(() => Promise.resolve().then(create));
-    this.#services.set(subject, created);
-    // The database may only be down for now, so the next call tries again.
-    created.catch((error: unknown) => {
-      this.#services.delete(subject);
-      log(`${subject} could not be created: ${describeError(error).message}`);
-    });
-    return created;
+  #callApplication(message: Message): unknown {
+    const { deployment, application } = this.#options;
+    const payload = deployment.roles.get(APPLICATION_PORT)?.handlers.get(message.handler)?.codec.read(message, false);
+    return application?.[message.handler as keyof ApplicationPort](payload as never);
   }
 }
 

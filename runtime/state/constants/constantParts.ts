@@ -17,6 +17,7 @@ import { findConstant, hasIdentity, mayChange, nameIn, type ModuleConstant } fro
 /** @throws Error when the constant has changed since its module loaded, or was loaded without Riven's loader. */
 export function partsOfConstant(constant: ModuleConstant): readonly Part[] {
   const { value, modules } = findConstant(constant);
+  if (constant.isFinalAfterLoad === true) return presentParts(constant, value);
   const parts = walk(constant, value, (object) => modules.loaded.get(object));
   for (const [part, loaded] of parts) requireUnchanged(part, loaded, constant.isAsWritten === true, modules);
   return parts.map(([part]) => part);
@@ -35,8 +36,13 @@ export function findCallersCopy(constant: ModuleConstant): {
     return { value: findConstant(constant).value, parts: partsOfConstant(constant) };
   const names = constant.name.split(".").slice(1);
   const value = names.reduce((owner, name): unknown => Reflect.get(owner as object, name), constant.value);
-  const parts = walk(constant, value, (object) => (isComparable(object) ? contentOf(object) : undefined));
-  return { value, parts: parts.map(([part]) => part) };
+  return { value, parts: presentParts(constant, value) };
+}
+
+function presentParts(constant: ModuleConstant, value: unknown): readonly Part[] {
+  return walk(constant, value, (object) => (isComparable(object) ? contentOf(object) : undefined)).map(
+    ([part]) => part,
+  );
 }
 
 /** The use of a regular expression sets its `lastIndex`. */

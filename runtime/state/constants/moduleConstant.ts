@@ -26,6 +26,8 @@ export interface ModuleConstant {
   readonly onlyMethods?: boolean;
   /** Not even its own module may change the methods of this class. */
   readonly isAsWritten?: boolean;
+  /** Any module may fill this data while the modules load, because no analysis has read its content. */
+  readonly isFinalAfterLoad?: boolean;
 }
 
 /** @throws Error when the loader has not seen the constant. */

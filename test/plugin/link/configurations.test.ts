@@ -44,10 +44,15 @@ it("finds the files that TypeScript reads", () => {
   expect(withBaseConfigs(config).toSorted()).toEqual([config, ...(source.extendedSourceFiles ?? [])].sort());
 });
 
+function cacheShop(cache: string, checkApplication: () => Promise<readonly string[]>): Promise<boolean> {
+  const options = { outfile: join(cache, "w.mjs"), conditions: [], mustBeAnalysed: false, companions: {} };
+  return cacheWorker({ roles: [shop], rewritten: undefined }, { ...options, checkApplication });
+}
+
 it("makes the threads' program stale after an edit of a base", async () => {
   const cache = join(root, "cache");
   mkdirSync(cache);
-  await cacheWorker({ roles: [shop], rewritten: undefined }, { outfile: join(cache, "w.mjs"), conditions: [] }, false);
+  await cacheShop(cache, () => Promise.resolve([]));
   const manifest = readManifest(cache);
   expect(manifest && listChanges(manifest, cache)).toEqual([]);
   setBase(false);
@@ -68,12 +73,7 @@ it.each([
     });
     mkdirSync(cache);
     const check = jest.fn(() => Promise.resolve([main]));
-    await cacheWorker(
-      { roles: [shop], rewritten: undefined },
-      { outfile: join(cache, "w.mjs"), conditions: [] },
-      false,
-      check,
-    );
+    await cacheShop(cache, check);
     writeFiles(root, { "app/src/main.ts": 'import { set } from "plain"; set();' });
     const manifest = readManifest(cache);
     expect([check.mock.calls.length, manifest && listChanges(manifest, cache).length]).toEqual([checks, checks]);

@@ -77,7 +77,9 @@ export async function withMeasuringProgram<T>(
       const modules = { ${imports.join(", ")} };
       void runMeasurement((path) => modules[path]());`;
     const overlay = rewritten?.overlay ?? {};
-    await withUsageErrors(() => bundleModules({ entry, outfile, tsconfig, overlay, isPlain }));
+    await withUsageErrors(() =>
+      bundleModules({ entry, outfile, tsconfig, overlay, binding: isPlain ? "none" : "host" }),
+    );
     return await use({ directory, run: (job, given = {}) => runJob(outfile, job, given, signal) });
   } finally {
     temporary.release();

@@ -87,7 +87,7 @@ function isOfPackage(file: string): boolean {
 async function bundlePackages(files: Iterable<string>, outfile: string) {
   const loads = [...files].map((file) => JSON.stringify(file)).map((file) => `${file}: () => require(${file})`);
   const entry = `export default (file) => ({ ${loads.join(", ")} })[file]();`;
-  const inputs = await bundleModules({ entry, outfile, tsconfig: undefined, withPackages: true, isPlain: true });
+  const inputs = await bundleModules({ entry, outfile, tsconfig: undefined, withPackages: true, binding: "none" });
   // Unlike parameters, `with` also lets `registry` find what `globalThis.registry = …` has assigned.
   const evaluate = evaluatorOf(await compileBundle(outfile, true), "globals", "with (globals)");
   return { evaluate, inputs };

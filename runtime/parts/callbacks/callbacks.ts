@@ -1,0 +1,181 @@
+/**
+ * A thread's end of the application's port: the proxies of handles and sinks, and the events.
+ *
+ *     @Ask() sit(table: string, socket: Pick<WebSocket, "send">) { this.seats.set(table, socket); }
+ *
+ * A thread has one proxy for each object, so `===` holds. When it has collected that proxy, the application forgets the object.
+ */
+import { EventEmitter } from "node:events";
+import { BOUND } from "../../../decorators/binding.ts";
+import type { HandleSchema, NamedSchema, RoleSchema } from "../../../decorators/schema.ts";
+import { handlesOf } from "../../../decorators/schemaTests.ts";
+import type { ServiceHost } from "../../host/interfaces/servicePart.ts";
+import { roleSchemaOf } from "../../schema/roleSchema.ts";
+import {
+  APPLICATION_PORT,
+  EMITTER,
+  isFunctionHandle,
+  type ApplicationPort,
+  type Release,
+  type Use,
+} from "../../system/applicationPort.ts";
+import { Packing, type Wrapped } from "../../system/packing.ts";
+import { PORT_NODE } from "../../system/systemNodes.ts";
+import { targetOf } from "../../system/targets.ts";
+import { inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
+import type { Cause } from "../../wire/cause.ts";
+
+const RELEASES_PER_MESSAGE = 10_000;
+const OWNER = Symbol("riven.handle");
+
+/** A handle that this thread has received. The application counts its messages too, because one may be on its way. */
+interface Received {
+  readonly number: number;
+  readonly proxy: WeakRef<object>;
+  receipts: number;
+}
+
+export class Callbacks {
+  readonly schema: RoleSchema;
+  readonly packing: Packing;
+  readonly #host: ServiceHost;
+  readonly #causeOf: () => Cause | undefined;
+  /** An object may be passed as several types, so its proxy has the methods of all. */
+  readonly #methods = new Map<string, HandleSchema[string]>();
+  readonly #handles = new Map<number, Received>();
+  readonly #collected = new FinalizationRegistry<Received | number>((held) => this.#release(held));
+  #released: Release[] = [];
+  #results = 0;
+  /** The messages of the constructor. Undefined once the host has started. */
+  #early: (() => void)[] | undefined = [];
+
+  /** @param causeOf Returns the cause of code that runs outside an activation. */
+  constructor(host: ServiceHost, causeOf: () => Cause | undefined = () => undefined) {
+    const { deployment, instance } = host;
+    this.#host = host;
+    this.#causeOf = causeOf;
+    this.schema = roleSchemaOf(deployment.schema, instance.role) as RoleSchema;
+    this.packing = deployment.packing ?? new Packing([]);
+    for (const { handle } of handlesOf(this.schema))
+      for (const [name, kind] of Object.entries(handle))
+        if (this.#methods.get(name) !== "promise") this.#methods.set(name, kind);
+  }
+
+  start(): void {
+    const early = this.#early ?? [];
+    this.#early = undefined;
+    for (const send of early) send();
+  }
+
+  /** Replaces the numbers of handles by their proxies. */
+  receive(parameters: readonly NamedSchema[], values: readonly unknown[]): unknown[] {
+    return values.map((value, index) =>
+      parameters[index]?.handle !== undefined && typeof value === "number" ? this.#proxyOf(value) : value,
+    );
+  }
+
+  /** Passes the events of an object to the application's listeners. */
+  redirectEvents(object: object): void {
+    if (!(object instanceof EventEmitter)) return;
+    const emit = (...values: readonly unknown[]): boolean => {
+      this.#post("tell", { target: EMITTER, path: ["emit"], values: this.packing.wrap(values) });
+      return true;
+    };
+    Object.defineProperty(object, "emit", { value: emit, writable: true, configurable: true });
+  }
+
+  ask(target: Use["target"], path: readonly string[], values: readonly unknown[]): PromiseLike<unknown> | undefined {
+    const reply = this.#send("ask", { target, path, values: this.packing.wrap(values) });
+    return (reply as PromiseLike<Wrapped> | undefined)?.then((wrapped) => this.packing.unwrap(wrapped));
+  }
+
+  /**
+   * Returns a stand-in for a sink, whose properties and results are further ones. As with `sink`, no use of it throws.
+   *
+   * @param root Is kept alive by everything that was derived from it.
+   */
+  sinkAt(target: number, path: readonly string[] = [], root: object = {}): object {
+    const post = (kind: "tell" | "set", at: readonly string[], values: readonly unknown[], result?: number): void => {
+      try {
+        const packed = this.packing.pack(values, "flatten");
+        this.#post(kind, { target, path: at, values: { packed }, ...(result !== undefined && { result }) });
+      } catch (error) {
+        this.#host.report(error);
+      }
+    };
+    const call = (...values: readonly unknown[]): object => {
+      const { deployment, instance } = this.#host;
+      const [result, holder] = [-(++this.#results * deployment.instances.length + instance.number), {}];
+      post("tell", path, values, result);
+      this.#collected.register(holder, result);
+      return this.sinkAt(result, [], holder);
+    };
+    return new Proxy(call, {
+      get: (_, name) => {
+        if (name === Symbol.toPrimitive) return () => "[sink]";
+        return typeof name === "symbol" || name === "then" ? undefined : this.sinkAt(target, [...path, name], root);
+      },
+      set: (_, name, value) => (post("set", [...path, String(name)], [value]), true),
+    });
+  }
+
+  /** Passes on the calls of one method of a sink, whose results no code uses. */
+  sinkMethod(target: number, name: string): (...values: readonly unknown[]) => void {
+    return (...values) =>
+      this.#post("tell", { target, path: [name], values: { packed: this.packing.pack(values, "flatten") } });
+  }
+
+  #proxyOf(number: number): object {
+    const known = this.#handles.get(number);
+    const alive = known?.proxy.deref();
+    if (known !== undefined && alive !== undefined) {
+      known.receipts++;
+      return alive;
+    }
+    const proxy = this.#createProxy(number);
+    const received: Received = { number, proxy: new WeakRef(proxy), receipts: 1 };
+    this.#handles.set(number, received);
+    this.#collected.register(proxy, received);
+    return proxy;
+  }
+
+  #createProxy(target: number): object {
+    const methodOf = (name: string, path = [name]): object =>
+      this.#methods.get(name) === "promise"
+        ? (...values: readonly unknown[]) => this.ask(target, path, values)
+        : (...values: readonly unknown[]) => this.#post("tell", { target, path, values: this.packing.wrap(values) });
+    const proxy = Object.defineProperty(isFunctionHandle(target) ? methodOf("", []) : {}, BOUND, { value: true });
+    for (const name of this.#methods.keys()) {
+      // Code may keep a method without its object.
+      const value = Object.defineProperty(methodOf(name), OWNER, { value: proxy });
+      if (name !== "") Object.defineProperty(proxy, name, { value });
+    }
+    return Object.freeze(proxy);
+  }
+
+  #release(held: Received | number): void {
+    if (typeof held !== "number" && this.#handles.get(held.number) === held) this.#handles.delete(held.number);
+    const count = this.#released.push(typeof held === "number" ? [held, 1] : [held.number, held.receipts]);
+    if (count === 1) inEmptyContext(() => nextTurn(() => this.#sendReleases()));
+  }
+
+  #sendReleases(): void {
+    const released = this.#released;
+    this.#released = [];
+    for (let start = 0; start < released.length; start += RELEASES_PER_MESSAGE)
+      this.#post("release", released.slice(start, start + RELEASES_PER_MESSAGE));
+  }
+
+  #post(method: Exclude<keyof ApplicationPort, "ask">, payload: Use | readonly Release[]): void {
+    if (this.#early === undefined) this.#send(method, payload);
+    else this.#early.push(() => this.#send(method, payload));
+  }
+
+  #send(method: keyof ApplicationPort, payload: unknown): unknown {
+    const { deployment, outbox } = this.#host;
+    const port = deployment.roles.get(APPLICATION_PORT);
+    const handler = port?.handlers.get(method);
+    if (port === undefined || handler === undefined) throw new Error("The build lacks the application's port.");
+    return this.#host.activate(() => outbox.send(targetOf(port, PORT_NODE), handler, payload), this.#causeOf());
+  }
+}

@@ -1,0 +1,147 @@
+/**
+ * Runs the calls of a plain service that span keys. The caller sends such a call to every thread. Each computes its
+ * *part* when the call reaches the head of its queue, and the first thread combines the parts and replies.
+ *
+ *     @Ask() top(): Score[] { return [...this.scores].sort(byScore).slice(0, 10); }
+ *
+ * No thread waits for another. The queues of all hold the same earlier calls, and the method is synchronous, so the parts
+ * together are the state after exactly those calls.
+ */
+import type { PlainRoute } from "../../../decorators/plainService.ts";
+import type { Packing, Wrapped } from "../../system/packing.ts";
+import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
+import { limitedTo, type PayloadRules } from "../../wire/codec/payloadRules.ts";
+import { MAX_FORWARD_BYTES } from "../../wire/message.ts";
+import type { Entries, KeyedField } from "./keyedField.ts";
+
+export type SpanningRoute = Extract<PlainRoute, { readonly kind: "gather" | "concatenate" | "each" }>;
+
+/** One thread's contribution to the call that was made at `time`. */
+export interface Part {
+  readonly time: number;
+  readonly content?: Uint8Array;
+  readonly error?: Uint8Array;
+}
+
+/** By field: its entries, or their number. */
+type Content = { readonly [field: string]: Entries | number };
+
+interface Collecting {
+  readonly parts: Part[];
+  onComplete?: () => void;
+}
+
+export interface SpanningOptions {
+  readonly fields: ReadonlyMap<string, KeyedField>;
+  readonly packing: Packing;
+  /** Tests the class of an instance in a result. */
+  readonly admits: PayloadRules["admits"];
+  readonly partition: number;
+  readonly partitions: number;
+  /** Sends a part to the first thread. */
+  readonly send: (part: Part) => void;
+}
+
+export class SpanningCalls {
+  readonly #options: SpanningOptions;
+  readonly #calls = new Map<number, Collecting>();
+
+  constructor(options: SpanningOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the promise of the result on the first thread, and nothing on the others. */
+  run(route: SpanningRoute, time: number, method: () => unknown): Promise<unknown> | undefined {
+    const { partition, packing, admits, send } = this.#options;
+    let part: Part;
+    try {
+      const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
+      part = { time, content: encodePayload(packing.wrap(this.#contentOf(route, method)), rules) };
+    } catch (error) {
+      part = { time, error: packing.pack(error, "omit") };
+    }
+    if (partition > 0) return void send(part);
+    // This thread has skipped those calls, because their deadlines had passed.
+    for (const [earlier, { onComplete }] of this.#calls)
+      if (earlier < time && onComplete === undefined) this.#calls.delete(earlier);
+    const call = this.#callAt(time);
+    const complete = new Promise<void>((resolve) => (call.onComplete = resolve));
+    this.receive(part);
+    return complete.then(() => this.#combine(route, call.parts, method));
+  }
+
+  receive(part: Part): void {
+    const call = this.#callAt(part.time);
+    if (call.parts.push(part) < this.#options.partitions) return;
+    this.#calls.delete(part.time);
+    call.onComplete?.();
+  }
+
+  #callAt(time: number): Collecting {
+    return this.#calls.getOrInsertComputed(time, () => ({ parts: [] }));
+  }
+
+  #field(name: string): KeyedField {
+    return this.#options.fields.get(name) as KeyedField;
+  }
+
+  #contentOf(route: SpanningRoute, method: () => unknown): Content {
+    if (route.kind === "each") return (method(), {});
+    if (route.kind === "gather") {
+      const fields = Object.entries(route.fields).map(([name, extent]) => {
+        const field = this.#field(name);
+        return [name, extent === "size" ? field.size : field.list(extent)] as const;
+      });
+      return Object.fromEntries(fields);
+    }
+    const field = this.#field(route.field);
+    const entries = field.list("entries");
+    try {
+      const values = entries.keys.map((key, index) => {
+        field.replace(field.create([[key, entries.values[index]]]));
+        return method();
+      });
+      return { [route.field]: { ...entries, values } };
+    } finally {
+      field.restore();
+    }
+  }
+
+  #combine(route: SpanningRoute, parts: readonly Part[], method: () => unknown): unknown {
+    const { packing } = this.#options;
+    const contents = parts.map(({ content, error }) => {
+      if (content === undefined) throw packing.unpack(error as Uint8Array);
+      return packing.unwrap(decodeWritable(content) as Wrapped) as Content;
+    });
+    if (route.kind === "each") return undefined;
+    const entriesOf = (name: string): Iterable<readonly [unknown, unknown]> =>
+      inOrder(contents.map((content) => content[name] as Entries));
+    if (route.kind === "concatenate") {
+      const lists = new Map(entriesOf(route.field));
+      // A record lists its integer keys first.
+      const joined = this.#field(route.field).create(lists);
+      const keys = joined instanceof Map || joined instanceof Set ? [...lists.keys()] : Object.keys(joined);
+      return keys.flatMap((key) => lists.get(key));
+    }
+    const fields = Object.entries(route.fields);
+    try {
+      for (const [name, extent] of fields) {
+        const field = this.#field(name);
+        const size = (): number => contents.reduce((sum, content) => sum + (content[name] as number), 0);
+        field.replace(extent === "size" ? field.createOfSize(size()) : field.create(entriesOf(name)));
+      }
+      return method();
+    } finally {
+      for (const [name] of fields) this.#field(name).restore();
+    }
+  }
+}
+
+/** Joins the entries of all threads in the order of their insertion. */
+function inOrder(parts: readonly Entries[]): Iterable<readonly [unknown, unknown]> {
+  const entries = parts.flatMap(({ keys, times, values }) =>
+    keys.map((key, index): readonly [unknown, unknown, number] => [key, values[index], times[index] ?? 0]),
+  );
+  return entries.sort((a, b) => a[2] - b[2]) as Iterable<never>;
+}

@@ -1,0 +1,59 @@
+/**
+ * The port through which a service on threads uses the objects that stay with the application: its listeners, handles
+ * and sinks. Each object has a number, and each use is one message:
+ *
+ *     this.emit("update", room);      // tell { target: EMITTER, path: ["emit"], … }
+ *     await this.db.findProfile(id);  // ask  { target: 2, path: ["findProfile"], … }
+ *
+ * These messages take the way of a reply, so they keep their order with the replies, and wait for the log.
+ */
+import type { NamedSchema, ProtocolSchema, RoleSchema } from "../../decorators/schema.ts";
+import type { Wrapped } from "./packing.ts";
+
+/** No class and no port of an author has this name. */
+export const APPLICATION_PORT = "(application)";
+
+/** The number of the object that `service` has returned. The sinks follow it, and then the handles. */
+export const EMITTER = 0;
+
+export interface Use {
+  /** The number of an object, or the name of a plain service's port. */
+  readonly target: number | string;
+  /** The properties that lead from the object to the function. */
+  readonly path: readonly string[];
+  readonly values: Wrapped;
+  /** Numbers the result of a sink's call, for further calls. It is negative, because a thread chooses it. */
+  readonly result?: number;
+}
+
+/** The number of a handle or a result, and how often a thread had received it before it let go. */
+export type Release = readonly [target: number, receipts: number];
+
+/** Each method takes one argument, which is the payload. */
+export interface ApplicationPort {
+  tell(use: Use): void;
+  ask(use: Use): PromiseLike<Wrapped>;
+  /** Assigns the only value to the property at the end of the path. */
+  set(use: Use): void;
+  release(released: readonly Release[]): void;
+}
+
+/** An odd number stands for a function, so that its proxy can be one too. */
+export function isFunctionHandle(handle: number): boolean {
+  return handle % 2 === 1;
+}
+
+/** Lists the separate parameters of a service's method, among which may be handles. */
+export function parametersOf(role: RoleSchema | undefined, method: string): readonly NamedSchema[] {
+  const { payload, parameters = [] } = role?.handlers[method] ?? {};
+  const properties = payload?.kind === "object" ? payload.properties : [];
+  return parameters.flatMap((parameter) => properties.filter(({ name }) => name === parameter));
+}
+
+export function withApplicationPort(schema: ProtocolSchema, service: string): ProtocolSchema {
+  const oneWay = { payload: { kind: "unknown" }, senders: [service] } as const;
+  const ask = { ...oneWay, reply: oneWay.payload, deadline: Infinity };
+  const handlers = { tell: oneWay, ask, set: oneWay, release: oneWay };
+  const port: RoleSchema = { external: true, isPort: true, parameters: [], durable: {}, handlers };
+  return { ...schema, roles: { ...schema.roles, [APPLICATION_PORT]: port } };
+}

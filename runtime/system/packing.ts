@@ -1,0 +1,174 @@
+/**
+ * Copies values between the threads of one process, with the prototypes of the classes that both have loaded.
+ *
+ *     return new Money(5);       // arrives as a `Money`, if the service exports that class
+ *     throw new ZodError(issues); // arrives with its class, its hidden properties and its causes
+ *
+ * Plain data needs none of this, and takes the faster codec.
+ */
+import { deserialize, serialize } from "node:v8";
+import { types } from "node:util";
+import type { AnyClass } from "../../decorators/binding.ts";
+import { BUILT_IN_ERRORS } from "../../decorators/conventions.ts";
+import { classTestsOf } from "../wire/codec/payloadRules.ts";
+import { classNameOf, classOf, hasToJson, isObject, MAX_NESTING } from "../wire/codec/plainData.ts";
+import { describeError } from "./errors.ts";
+
+/** A value as a part of a payload. */
+export type Wrapped = { readonly data: unknown } | { readonly packed: Uint8Array };
+
+/**
+ * The treatment of what no thread can restore: a function, or an instance of an unknown class. An error omits it, since it
+ * may refer to a socket. A logger gets its properties.
+ */
+type Unknown = "refuse" | "omit" | "flatten";
+
+/** A record that stands for an instance, the index of its class, and the properties that are not enumerable. */
+type Instance = readonly [record: object, classIndex: number, hidden: readonly string[]];
+
+export class Packing {
+  readonly #prototypes: readonly object[];
+  readonly #indexes: ReadonlyMap<unknown, number>;
+  readonly #hides = classTestsOf(undefined).hides;
+
+  /** @param classes Equal lists on both threads. */
+  constructor(classes: readonly unknown[]) {
+    // The declarations of a package may name a class that it does not export.
+    const all = [Error, AggregateError, ...BUILT_IN_ERRORS, ...classes].map(
+      (target) => (target as AnyClass | undefined)?.prototype ?? {},
+    );
+    this.#prototypes = all;
+    this.#indexes = new Map(all.map((prototype, index) => [prototype, index]));
+  }
+
+  wrap(value: unknown): Wrapped {
+    return this.#holdsInstance(value, 0) ? { packed: this.pack(value) } : { data: value };
+  }
+
+  unwrap(wrapped: Wrapped): unknown {
+    return "packed" in wrapped ? this.unpack(wrapped.packed) : wrapped.data;
+  }
+
+  /** @throws TypeError if the value holds what it must refuse. */
+  pack(root: unknown, unknown: Unknown = "refuse"): Uint8Array {
+    const instances: Instance[] = [];
+    const copies = new Map<object, unknown>();
+    const copy = (value: unknown, mode: Unknown): unknown => {
+      if (typeof value === "function" || typeof value === "symbol") return leaveOut(`A ${typeof value}`, mode);
+      if (!isObject(value) || isLeaf(value)) return value;
+      if (copies.has(value)) return copies.get(value);
+      const remember = <T>(created: T): T => (copies.set(value, created), created);
+      if (Array.isArray(value)) return copyProperties(value, remember(new Array(value.length)), mode);
+      if (types.isMap(value)) {
+        const map = remember(new Map());
+        for (const [key, entry] of value) map.set(copy(key, mode), copy(entry, mode));
+        return map;
+      }
+      if (types.isSet(value)) {
+        const set = remember(new Set());
+        for (const member of value) set.add(copy(member, mode));
+        return set;
+      }
+      if (value instanceof Error || Error.isError(value)) return copyError(value, remember({}));
+      const prototype = classOf(value);
+      const index = this.#indexes.get(prototype);
+      if (index !== undefined) instances.push([remember({}), index, []]);
+      else if (prototype === undefined) remember({});
+      else if (mode !== "flatten") return leaveOut(`An instance of ${classNameOf(prototype)}`, mode);
+      else if (hasToJson(value)) return remember(copy((value as Date).toJSON(), "omit"));
+      else remember({});
+      return copyProperties(value, copies.get(value) as object, mode);
+    };
+    const copyProperties = (from: object, to: object, mode: Unknown): object => {
+      for (const [name, value] of Object.entries(from)) define(to, name, copy(value, mode), true);
+      return to;
+    };
+    const copyError = (error: Error, record: object): object => {
+      const [index, hidden, properties] = this.#describe(error);
+      instances.push([record, index, hidden]);
+      for (const [name, value] of properties) {
+        const part = copy(value, "omit");
+        if (part !== undefined || value === undefined) define(record, name, part, true);
+      }
+      return record;
+    };
+    return serialize([copy(root, unknown), instances]);
+  }
+
+  unpack(packed: Uint8Array): unknown {
+    // Node would make each typed array a view of these bytes, which may lie in a shared block.
+    const [root, instances] = deserialize(new Uint8Array(packed)) as readonly [unknown, readonly Instance[]];
+    const errors = new Map<unknown, object>();
+    for (const [record, index, hidden] of instances) {
+      Object.setPrototypeOf(record, this.#prototypes[index] ?? null);
+      for (const name of hidden) Object.defineProperty(record, name, { enumerable: false });
+      if (hidden.includes("stack")) errors.set(record, asNativeError(record));
+    }
+    return errors.size === 0 ? root : substitute(root, errors);
+  }
+
+  /** Finds the nearest known class of an error, and its data. Only its own class can know which of that may be shown. */
+  #describe(error: Error): readonly [classIndex: number, hidden: readonly string[], Map<string, unknown>] {
+    const own = Reflect.getPrototypeOf(error) ?? Error.prototype;
+    let known: object | null = own;
+    while (known !== null && !this.#indexes.has(known)) known = Reflect.getPrototypeOf(known);
+    const described = describeError(error);
+    const properties = new Map<string, unknown>(Object.entries({ ...described, stack: error.stack }));
+    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(error)))
+      if ("value" in property) properties.set(name, property.value);
+    const showsData = known === own || !(hasToJson(error) || this.#hides(own));
+    const isShown = (name: string): boolean =>
+      name !== "stack" && Object.prototype.propertyIsEnumerable.call(error, name) && (showsData || name in described);
+    return [this.#indexes.get(known) ?? 0, [...properties.keys()].filter((name) => !isShown(name)), properties];
+  }
+
+  /** The codec reports a cycle, and whatever else is no data. */
+  #holdsInstance(value: unknown, depth: number): boolean {
+    if (!isObject(value) || ArrayBuffer.isView(value)) return false;
+    if (depth > MAX_NESTING || value instanceof Error || this.#indexes.has(Reflect.getPrototypeOf(value))) return true;
+    const isCollection = value instanceof Map || value instanceof Set;
+    for (const part of isCollection ? value.values() : Object.values(value))
+      if (this.#holdsInstance(part, depth + 1)) return true;
+    return false;
+  }
+}
+
+function isLeaf(value: object): boolean {
+  return ArrayBuffer.isView(value) || types.isDate(value) || types.isRegExp(value) || types.isArrayBuffer(value);
+}
+
+function leaveOut(subject: string, mode: Unknown): undefined {
+  if (mode !== "refuse") return undefined;
+  throw new TypeError(
+    `${subject} cannot be copied to another thread. Pass data, or an instance of an immutable class that the service exports.`,
+  );
+}
+
+/** An assignment would take `__proto__` for the prototype. */
+function define(target: object, name: string, value: unknown, enumerable: boolean): void {
+  Object.defineProperty(target, name, { value, enumerable, writable: true, configurable: true });
+}
+
+/** `Error.isError` and Node's printing recognise only what an error's constructor has created. */
+function asNativeError(record: object): object {
+  return Object.setPrototypeOf(new Error(), Reflect.getPrototypeOf(record)) as object;
+}
+
+/** Replaces some objects of a graph, and gives each replacement the properties of its original. */
+function substitute(root: unknown, replacements: ReadonlyMap<unknown, object>): unknown {
+  const objects = new Set<object>();
+  const visit = (value: unknown): unknown => {
+    if (isObject(value) && !isLeaf(value)) objects.add(value);
+    return replacements.get(value) ?? value;
+  };
+  const result = visit(root);
+  for (const object of objects) {
+    if (types.isMap(object)) for (const [key, entry] of object) object.set(key, visit(entry));
+    const target = replacements.get(object) ?? object;
+    for (const [name, { value, enumerable = false }] of Object.entries(Object.getOwnPropertyDescriptors(object))) {
+      const part = visit(value);
+      if (target !== object || part !== value) define(target, name, part, enumerable);
+    }
+  }
+  return result;
+}

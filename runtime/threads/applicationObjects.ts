@@ -1,0 +1,122 @@
+/**
+ * The application's end of its port: the objects that a service uses from its threads. See system/applicationPort.ts.
+ */
+import type { EventEmitter } from "node:events";
+import { SharedPorts } from "../system/sharedPorts.ts";
+import { EMITTER, isFunctionHandle, type ApplicationPort, type Release, type Use } from "../system/applicationPort.ts";
+import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import { isPromise } from "../system/componentObject.ts";
+import { describeError } from "../system/errors.ts";
+import type { Packing, Wrapped } from "../system/packing.ts";
+import type { Ports } from "../system/system.ts";
+import type { LogicalAddress } from "../wire/address.ts";
+import { afterMicrotasks } from "../wire/asyncContext.ts";
+import { targetOfSink } from "../../decorators/sink.ts";
+import { rateLimited, type Log } from "../wire/log.ts";
+
+export interface ApplicationOptions {
+  readonly service: LogicalAddress;
+  readonly emitter: EventEmitter | undefined;
+  readonly sinks: readonly unknown[];
+  readonly ports: Ports | undefined;
+  readonly packing: Packing;
+  readonly log: Log;
+}
+
+/** An object, and the number of messages that have named it and that no thread has released. */
+interface Held {
+  readonly object: unknown;
+  sent: number;
+}
+
+export class ApplicationObjects implements ApplicationPort {
+  readonly #options: ApplicationOptions;
+  readonly #log: Log;
+  readonly #ports: SharedPorts;
+  readonly #held = new Map<number, Held>();
+  readonly #numbers = new WeakMap<object, number>();
+  #next: number;
+
+  constructor(options: ApplicationOptions) {
+    const { emitter, sinks, ports, log } = options;
+    this.#options = options;
+    this.#log = rateLimited(log, "Further failures of handles are not logged.");
+    this.#ports = new SharedPorts(ports, log);
+    for (const [index, object] of [emitter, ...sinks].entries())
+      this.#held.set(EMITTER + index, { object, sent: Infinity });
+    this.#next = this.#held.size;
+  }
+
+  /** Returns the number that stands for an object in one message. */
+  lend(object: object, messages = 1): number {
+    let number = this.#numbers.get(object);
+    if (number === undefined) {
+      while (isFunctionHandle(this.#next) !== (typeof object === "function")) this.#next++;
+      this.#numbers.set(object, (number = this.#next++));
+    }
+    this.#held.getOrInsert(number, { object, sent: 0 }).sent += messages;
+    return number;
+  }
+
+  release(released: readonly Release[]): void {
+    for (const [number, receipts] of released) {
+      const held = this.#held.get(number);
+      if (held !== undefined && (held.sent -= receipts) <= 0) this.#held.delete(number);
+    }
+  }
+
+  tell(use: Use): void {
+    const object = this.#held.get(use.target as number)?.object;
+    // A sink's call has returned no object.
+    if (object === undefined) return;
+    try {
+      const result = this.#call(object, use);
+      if (use.result !== undefined && hasIdentity(targetOfSink(result)))
+        this.#held.set(use.result, { object: result, sent: 1 });
+      else if (isPromise(result)) (result as Promise<unknown>).then(undefined, (error) => this.#report(use, error));
+    } catch (error) {
+      // No method is left on the stack to catch a listener's error.
+      if (use.target === EMITTER) throwUncaught(error);
+      else this.#report(use, error);
+    }
+  }
+
+  async ask(use: Use): Promise<Wrapped> {
+    const { target } = use;
+    const { service, packing } = this.#options;
+    const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
+    return packing.wrap(await this.#call(object, use));
+  }
+
+  set({ target, path, values }: Use): void {
+    const owner = follow(this.#held.get(target as number)?.object, path.slice(0, -1));
+    const [value] = this.#options.packing.unwrap(values) as readonly unknown[];
+    if (hasIdentity(owner)) Reflect.set(owner, path.at(-1) ?? "", value);
+  }
+
+  #call(object: unknown, { target, path, values }: Use): unknown {
+    const owner = follow(object, path.slice(0, -1));
+    const method = follow(owner, path.slice(-1));
+    if (typeof method !== "function") {
+      const subject = typeof target === "string" ? `The port ${target}` : "The object that the service was given";
+      throw new TypeError(`${subject} has no method ${path.join(".")}.`);
+    }
+    const receiver = path.length === 0 ? undefined : owner;
+    return Reflect.apply(method, receiver, this.#options.packing.unwrap(values) as readonly unknown[]);
+  }
+
+  #report({ path }: Use, error: unknown): void {
+    const subject = `${this.#options.service.role} has called ${path.join(".") || "a function"} of the application`;
+    this.#log(`${subject}, which failed. ${(error instanceof Error && error.stack) || describeError(error).message}`);
+  }
+}
+
+function follow(root: unknown, path: readonly string[]): unknown {
+  return path.reduce((owner, name): unknown => Reflect.get(Object(owner) as object, name), root);
+}
+
+function throwUncaught(error: unknown): void {
+  afterMicrotasks(() => {
+    throw error;
+  });
+}

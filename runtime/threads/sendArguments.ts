@@ -1,0 +1,127 @@
+/**
+ * Turns the arguments of a call on threads into those of its messages.
+ *
+ *     await tables.sit("t1", socket);         // the socket stays here, and its number is sent
+ *     await tabs.charge("ada", new Money(5)); // the instance is packed with its class
+ *     await game.lobby();                     // each partition gets the call, and the first replies
+ */
+import type { PlainMethod, PlainParameter, PlainService } from "../../decorators/plainService.ts";
+import type { Definitions } from "../../decorators/schema.ts";
+import { NotSent } from "../client/notSent.ts";
+import { createValidator } from "../schema/findMismatch.ts";
+import { printMismatch } from "../schema/printMismatch.ts";
+import { partsOf } from "../state/constants/digests.ts";
+import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import { describeError } from "../system/errors.ts";
+import type { Packing, Wrapped } from "../system/packing.ts";
+import { evaluateKey, leadingOf, spansKeys } from "../system/plainSystem.ts";
+import { partitionOf } from "../wire/routing/partitionOf.ts";
+import type { ApplicationObjects } from "./applicationObjects.ts";
+
+export type Call = (...values: readonly unknown[]) => Promise<unknown>;
+
+export interface Sending {
+  readonly objects: ApplicationObjects;
+  readonly packing: Packing;
+  readonly definitions: Definitions;
+  readonly partitions: number;
+}
+
+/**
+ * Returns the function that replaces the handles and instances among some arguments, if there can be any. It throws a
+ * `TypeError` for an argument that lacks its type.
+ *
+ * @param messages The number of messages that will carry the result.
+ */
+export function converterOf(
+  parameters: readonly PlainParameter[],
+  { objects, packing, definitions }: Sending,
+  messages: number,
+): ((values: readonly unknown[]) => unknown[]) | undefined {
+  if (parameters.every(({ handle, holdsInstances }) => (handle ?? holdsInstances) === undefined)) return undefined;
+  const checks = parameters.map(({ name, schema, optional, handle, holdsInstances }) => {
+    const validate = holdsInstances && createValidator(schema, definitions, "argument");
+    return (value: unknown): unknown => {
+      if (handle !== undefined && !hasIdentity(value) && value !== undefined && value !== null)
+        throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
+      const mismatch = value === undefined && optional === true ? undefined : validate?.(value);
+      if (mismatch !== undefined) throw new TypeError(printMismatch(name, mismatch));
+      return validate === undefined ? value : packing.pack(value);
+    };
+  });
+  return (values) =>
+    checks
+      .map((check, index) => check(values[index]))
+      .map((value, index) => (parameters[index]?.handle && hasIdentity(value) ? objects.lend(value, messages) : value));
+}
+
+/** Wraps a method of a service, unless its arguments are sent as they are. */
+export function sendingHandles(
+  name: string,
+  parameters: readonly PlainParameter[],
+  sending: Sending,
+  send: (converted: readonly unknown[], given: readonly unknown[]) => Promise<unknown>,
+  messages = 1,
+): Call {
+  const convert = converterOf(parameters, sending, messages);
+  if (convert === undefined) return (...values) => send(values, values);
+  return async (...given) => {
+    let values: readonly unknown[];
+    try {
+      values = convert(given);
+    } catch (cause) {
+      throw new NotSent(`${name} was not sent: ${describeError(cause).message.replace(/\.$/, "")}.`, { cause });
+    }
+    try {
+      return await send(values, given);
+    } catch (error) {
+      const lent = values.filter((_, index) => parameters[index]?.handle !== undefined);
+      if (error instanceof NotSent) sending.objects.release(lent.map((number) => [number as number, messages]));
+      throw error;
+    }
+  };
+}
+
+/** @param patient The same as `call`, without a deadline. A partition that skipped its part would keep the first waiting. */
+export function plainCall(service: PlainService, name: string, sending: Sending, call: Call, patient: Call): Call {
+  const method = service.methods[name] as PlainMethod;
+  const { parameters, route, result } = method;
+  const leading = leadingOf(service, method);
+  const keys = spansKeys(method) ? keyOfEach(sending.partitions) : undefined;
+  const send = (values: readonly unknown[], given: readonly unknown[]): Promise<unknown> => {
+    if (leading.length === 0) return call(...values);
+    const time = process.uptime();
+    if (leading.length === 1) return call(time, ...values);
+    if (route.kind === "key") {
+      const named = Object.fromEntries(parameters.map((parameter, index) => [parameter.name, given[index]]));
+      return call(evaluateKey(route.key, named), time, ...values);
+    }
+    const [first, ...others] = keys ?? [];
+    const reply = call(first, time, ...values);
+    // These fail only for a reason that fails the first too.
+    for (const key of others) patient(key, time, ...values).catch(() => undefined);
+    return reply;
+  };
+  const sendAll = sendingHandles(name, parameters, sending, send, keys?.length);
+  if (result === undefined) return sendAll;
+  const receive = result === "state" ? freezeDeeply : (value: unknown) => sending.packing.unwrap(value as Wrapped);
+  return (...values) => sendAll(...values).then(receive);
+}
+
+/** Finds a key of each partition. */
+function keyOfEach(partitions: number): readonly string[] {
+  return Array.from({ length: partitions }, (_, partition) => {
+    let key = 0;
+    while (partitionOf(String(key), partitions) !== partition) key++;
+    return String(key);
+  });
+}
+
+function freezeDeeply(root: unknown): unknown {
+  const values = new Set([root]);
+  for (const value of values) {
+    if (!hasIdentity(value) || ArrayBuffer.isView(value)) continue;
+    for (const [, part] of partsOf(Object.freeze(value))) if (hasIdentity(part)) values.add(part);
+  }
+  return root;
+}

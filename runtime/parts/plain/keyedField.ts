@@ -135,7 +135,7 @@ function accessorsOf(object: object, name: string): PrivateFields[string] {
   if (!name.startsWith("#"))
     return [(owner): unknown => Reflect.get(owner, name), (owner, value) => void Reflect.set(owner, name, value)];
   const classes = ancestorsOf(object.constructor as RoleClass);
-  const [found] = classes.flatMap((owner) => {
+  const [found] = classes.flatMap(({ owner }) => {
     const accessors = (Reflect.get(owner, PRIVATE_FIELDS) as PrivateFields | undefined)?.[name];
     return accessors === undefined ? [] : [accessors];
   });

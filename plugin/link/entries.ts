@@ -9,6 +9,7 @@ import { ownModule } from "../loader/ownModule.ts";
 
 /** The module of each optional part of the runtime. It exports the part's name with the suffix `Part`. */
 const PART_MODULES = {
+  analysed: "runtime/parts/analysedPart",
   timers: "runtime/parts/timers/timersPart",
   async: "runtime/parts/async/asyncPart",
   membrane: "runtime/parts/membrane/membranePart",
@@ -18,7 +19,8 @@ const PART_MODULES = {
   validation: "runtime/schema/inputRules",
 };
 
-export type PartName = keyof typeof PART_MODULES;
+/** The parts that a build names. All but a plain service also get `analysed`. */
+export type PartName = Exclude<keyof typeof PART_MODULES, "analysed">;
 
 type BuiltParts = Pick<BuildManifest, "riven" | "parts">;
 
@@ -102,7 +104,7 @@ function manifestBeside(rewritten: string | undefined): BuiltParts | undefined {
 /** Code that this version of the compiler has not analysed gets all parts. */
 function printParts(build: BuiltParts | undefined): string {
   const listed = build?.riven === VERSION ? build.parts : undefined;
-  const names = (listed ?? Object.keys(PART_MODULES)) as readonly PartName[];
+  const names = (listed === undefined ? Object.keys(PART_MODULES) : ["analysed", ...listed]) as readonly PartName[];
   const imports = names.map((name) => `import { ${name}Part } from ${quote(ownModule(PART_MODULES[name]))};`);
   return `${imports.join("\n")} const parts = { ${names.map((name) => `${name}: ${name}Part`).join(", ")} };`;
 }

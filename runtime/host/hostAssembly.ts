@@ -24,7 +24,6 @@ import type { ServiceAdapter } from "./interfaces/servicePart.ts";
 import type { Cause } from "../wire/cause.ts";
 import { missingPart, requirePart } from "./interfaces/parts.ts";
 import { HostScope } from "./scope/hostScope.ts";
-import { KERNEL_GLOBALS } from "./scope/hostedGlobals.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { Activations, type EventSource } from "./activations.ts";
 import { Problems } from "./problems.ts";
@@ -49,10 +48,9 @@ import type { ComponentHostOptions, HostTimer } from "./hostOptions.ts";
 import { createCounters } from "./counters.ts";
 import type { RoleSchema } from "../../decorators/schema.ts";
 import { roleSchemaOf } from "../schema/roleSchema.ts";
-import { checkComparable, checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
 import type { FieldSlot } from "../state/changes.ts";
 import type { Journals } from "../state/journals.ts";
-import { plainState, stateOf } from "./plainState.ts";
+import { stateOf } from "./stateOf.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import {
   handlersFor,
@@ -64,7 +62,7 @@ import {
   type InstanceRoutes,
 } from "./instanceRoutes.ts";
 import type { NamedTimers } from "./interfaces/timersPart.ts";
-import { OwnershipCheck } from "./ownershipCheck.ts";
+import type { OwnershipCheck } from "./ownershipCheck.ts";
 import { protectBuiltIns } from "./builtIns.ts";
 import { NodeReference, References } from "../system/references.ts";
 import { locateField, memberOf } from "../wire/routing/fieldPaths.ts";
@@ -73,8 +71,6 @@ import { messageOf } from "../wire/routing/variants.ts";
 import { InitialTimers } from "./scope/initialTimers.ts";
 import { machineInputs } from "./scope/inputs.ts";
 import { guardCode } from "../state/constants/guardCode.ts";
-import { requireLoader } from "./scope/requireLoader.ts";
-import { drawTestsOf } from "./scope/drawnKeys.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
 import { encodedOf, bytesOf } from "../wire/codec/block.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
@@ -179,7 +175,8 @@ export abstract class HostAssembly {
     this.problems = new Problems(options, this.counters);
 
     // The component's constructor uses these.
-    const scope = new HostScope(inputs, parts.async?.globals ?? KERNEL_GLOBALS, () => this.#refuseScheduling());
+    const globals = (parts.async ?? parts.analysed)?.globals ?? (Object.create(globalThis) as object);
+    const scope = new HostScope(inputs, globals, () => this.#refuseScheduling());
     this.scope = scope;
     const { isFront } = routes.deployed;
     if (isFront) this.front = requirePart(parts, "coordination", instance).createFront(role);
@@ -307,14 +304,19 @@ export abstract class HostAssembly {
   }
 
   #createOwnershipCheck(): OwnershipCheck | undefined {
-    const { deployment, instance, Ownership = OwnershipCheck } = this.options;
+    const { deployment, instance, parts } = this.options;
     const { role, route, deployed } = this.routes;
     const routes = deployment.table.roles[role.name];
     // The check decides which messages escalate.
     const isNeeded = deployed.loans.size > 0;
     const isWanted = deployment.system.checkOwnership !== false || isNeeded;
     const isChecked = route.state !== undefined && isWanted;
-    return isChecked ? routes && new Ownership(routes, role, instance) : undefined;
+    if (!isChecked || routes === undefined) return undefined;
+    return new (this.options.Ownership ?? requirePart(parts, "analysed", instance).OwnershipCheck)(
+      routes,
+      role,
+      instance,
+    );
   }
 
   /** Protects and checks the code of a server before any of it runs. Returns whether it may create continuations. */
@@ -323,7 +325,7 @@ export abstract class HostAssembly {
     protectBuiltIns();
     const hasCode = deployed.componentClass !== CoordinatorOfPartitions;
     const schema = hasCode ? this.#schema : undefined;
-    requireLoader(role.name, deployed.componentClass, schema);
+    this.options.parts.analysed?.requireLoader(role.name, deployed.componentClass, schema);
     // A role that runs as written has no route from the compiler.
     const schedules = deployed.componentClass === role.roleClass && schema?.boundDeclarations !== undefined;
     const continues = deployed.route.continues !== undefined || schedules;
@@ -495,7 +497,7 @@ export abstract class HostAssembly {
     if (durableAliases === true) this.durability?.state.keepAliases();
     const loansNeedViews = this.ownership?.needsViews(object) === true;
     if (parts.membrane === undefined && this.durability === undefined && !loansNeedViews)
-      return plainState(object, this.ownership);
+      return parts.analysed?.plainState(object, this.ownership) ?? { ...unwatched(object), canUndo: false };
     return requirePart(parts, "membrane", this.instance).createMembrane(object, {
       guard: this.ownership,
       durable: this.durability,
@@ -514,14 +516,16 @@ export abstract class HostAssembly {
     const { deployment, instance } = this.options;
     const { role, deployed, route } = this.routes;
     const { fields, canUndo } = this.membrane;
+    const { analysed } = this.options.parts;
     if (canUndo) this.ownership?.protectShared(fields());
-    checkEmpty(instance, this.fields, route.startsEmpty ?? []);
+    analysed?.checkEmpty(instance, this.fields, route.startsEmpty ?? []);
     const trim = this.options.parts.membrane?.initialTrimmer(deployment.table, instance);
     const recovered = this.durability?.recover(trim, thawsPayloads(role)) ?? false;
     const keyProperties = this.#schema?.keyProperties;
-    if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, this.fields, keyProperties);
+    if (deployment.rewritten && keyProperties !== undefined)
+      analysed?.checkKeyProperties(instance, this.fields, keyProperties);
     if (recovered)
-      checkComparable(instance, this.fields, deployment.schema?.plan?.comparedState?.[instance.role] ?? []);
+      analysed?.checkComparable(instance, this.fields, deployment.schema?.plan?.comparedState?.[instance.role] ?? []);
     // Every partition has run the same initialiser, but must lend only its own entries.
     if (deployed.loans.size > 0)
       for (const { name, value } of fields()) if (!deployed.durable.includes(name)) trim?.(name, value);
@@ -537,7 +541,7 @@ export abstract class HostAssembly {
     if (role.issuesOperations) routed.push(requestMethodOf(role.roleClass));
     const names = deployed.coordinates === undefined ? routed : [];
     const methods = [...this.#findMethods(object, names, initial), ...(this.coordination?.methods ?? [])];
-    const drawTests = drawTestsOf(table.roles[role.name], this.instance);
+    const drawTests = this.options.parts.analysed?.drawTestsOf(table.roles[role.name], this.instance);
     const hosted = methods.map(([name, method]): HostedHandler => {
       const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
       const route = isRelayed ? undefined : role.handlers.get(name);
@@ -546,7 +550,7 @@ export abstract class HostAssembly {
         message: table.roles[role.name]?.handlers[name]?.cutFrom ?? messageOf(table, role.name, name),
         decode: isRelayed ? bytesOf : this.decoderOf(name),
         scope: this.ownership?.scopeOf(name),
-        drawTest: drawTests.get(name),
+        drawTest: drawTests?.get(name),
         loan: undefined,
         ask: route?.ask,
         yields: route?.yields === true,

@@ -11,7 +11,7 @@ import type { ComponentRoute } from "../wire/routing/routingTable.ts";
 import type { DeployedComponent, DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
-import { stateOf } from "./plainState.ts";
+import { stateOf } from "./stateOf.ts";
 
 export interface InstanceRoutes {
   readonly role: DeployedRole;

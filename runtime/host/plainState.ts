@@ -5,24 +5,14 @@
  * A class with `hits = new Map()` and `@On() hit(m) { this.hits.set(m.user, 1); }` has no log, so nothing needs to know
  * its writes, and `this.hits` is as fast as in the plain class. A `@Durable() hits` needs the membrane instead.
  */
-import { BOUND, isBound } from "../../decorators/binding.ts";
+import { BOUND } from "../../decorators/binding.ts";
 import { containerOf } from "../../decorators/lattice.ts";
 import { followPath } from "../wire/routing/fieldPaths.ts";
-import { FieldSlot, NO_ACTIVITY } from "../state/changes.ts";
+import { type FieldSlot, NO_ACTIVITY } from "../state/changes.ts";
 import { checkFields } from "../state/checkedFields.ts";
 import type { StateGuard, StateMembrane } from "../state/membrane.ts";
 import { sinkLoggers } from "../state/sinkLoggers.ts";
-import { declaredProperty, isObject } from "../wire/codec/plainData.ts";
-
-/** Lists the state fields of an instance, which are its own properties other than functions and topology bindings. */
-export function stateOf(instance: object): readonly FieldSlot[] {
-  return Object.getOwnPropertyNames(instance).flatMap((name) => {
-    const property = declaredProperty(instance, name) ?? {};
-    const value: unknown = property.value;
-    const isConfiguration = typeof value === "function" || (isObject(value) && isBound(value));
-    return "value" in property && !isConfiguration ? [new FieldSlot(name, value)] : [];
-  });
-}
+import { stateOf } from "./stateOf.ts";
 
 /** @param tracked The fields that the membrane has taken, which are the durable ones. */
 export function plainState(

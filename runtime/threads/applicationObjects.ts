@@ -2,10 +2,10 @@
  * The application's end of its port: the objects that a service uses from its threads. See system/applicationPort.ts.
  */
 import type { EventEmitter } from "node:events";
+import { isPromise } from "node:util/types";
 import { SharedPorts } from "../system/sharedPorts.ts";
 import { EMITTER, isFunctionHandle, type ApplicationPort, type Release, type Use } from "../system/applicationPort.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
-import { isPromise } from "../system/componentObject.ts";
 import { describeError } from "../system/errors.ts";
 import type { Packing, Wrapped } from "../system/packing.ts";
 import type { Ports } from "../system/system.ts";
@@ -73,7 +73,7 @@ export class ApplicationObjects implements ApplicationPort {
       const result = this.#call(object, use);
       if (use.result !== undefined && hasIdentity(targetOfSink(result)))
         this.#held.set(use.result, { object: result, sent: 1 });
-      else if (isPromise(result)) (result as Promise<unknown>).then(undefined, (error) => this.#report(use, error));
+      else if (isPromise(result)) result.catch((error: unknown) => this.#report(use, error));
     } catch (error) {
       // No method is left on the stack to catch a listener's error.
       if (use.target === EMITTER) throwUncaught(error);

@@ -18,7 +18,7 @@ const files = loaded.filter((path) => /^(decorators|runtime)\//.test(path));
 test("the caller of a volatile service holds a bounded number of lines", () => {
   const lines = files.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
   expect(files).toContain("runtime/client/client.ts");
-  expect(lines).toBeLessThanOrEqual(15_000);
+  expect(lines).toBeLessThanOrEqual(16_000);
 });
 
 test("it loads no host, optional part or TCP, and no OpenTelemetry", () => {

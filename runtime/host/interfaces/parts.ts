@@ -1,10 +1,15 @@
 /**
  * The host imports no optional part. The entry that the linker generates imports those that the compiler has named.
  *
- * A class with `count = 0` and `@On() add() { this.count++; }` links none. One with `@Durable() count` needs `durable`
+ * A class with `count = 0` and `@On() add() { this.count++; }` links only `analysed`. One with `@Durable() count` needs `durable`
  * and `membrane`.
  */
 import { printInstance, type InstanceAddress } from "../../wire/address.ts";
+import type * as assumptions from "../checkAssumedState.ts";
+import type { OwnershipCheck } from "../ownershipCheck.ts";
+import type { plainState } from "../plainState.ts";
+import type { drawTestsOf } from "../scope/drawnKeys.ts";
+import type { requireLoader } from "../scope/requireLoader.ts";
 import type { AsyncPart } from "./asyncPart.ts";
 import type { CoordinationPart } from "./coordinationPart.ts";
 import type { DurablePart } from "./durablePart.ts";
@@ -12,7 +17,17 @@ import type { MembranePart } from "./membranePart.ts";
 import type { ServicePart } from "./servicePart.ts";
 import type { TimersPart } from "./timersPart.ts";
 
+/** The checks of ownership and of the assumed state, and the host's replacements for the globals that loaders bind. */
+export interface AnalysedPart extends Readonly<typeof assumptions> {
+  readonly globals: object;
+  readonly OwnershipCheck: typeof OwnershipCheck;
+  readonly plainState: typeof plainState;
+  readonly requireLoader: typeof requireLoader;
+  readonly drawTestsOf: typeof drawTestsOf;
+}
+
 export interface Parts {
+  readonly analysed?: AnalysedPart;
   readonly timers?: TimersPart;
   readonly async?: AsyncPart;
   readonly membrane?: MembranePart;

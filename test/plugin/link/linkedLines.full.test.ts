@@ -33,7 +33,7 @@ const PROGRAMS = [
     program: "a volatile service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
     bound: 16_000,
-    without: /^runtime\/(parts|tcp|client)\/|findMismatch|^(tools|plugin)\//,
+    without: /^runtime\/(parts\/(?!analysed)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a durable service's worker",
@@ -46,7 +46,7 @@ const PROGRAMS = [
     link: () => modulesOfServer("samples/voting"),
     bound: 27_000,
     without:
-      /^runtime\/(parts\/(?!durable)|threads|client\/client\.|tcp\/relay)|^tools\/cluster\/repartition|^plugin\//,
+      /^runtime\/(parts\/(?!durable|analysed)|threads|client\/client\.|tcp\/relay)|^tools\/cluster\/repartition|^plugin\//,
   },
 ];
 

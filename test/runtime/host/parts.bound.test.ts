@@ -1,6 +1,7 @@
 import { setTimeout as elapse } from "node:timers/promises";
 import { journal, OnStart, Role } from "riven";
 import { instances, system, type NodeClass } from "riven/runtime";
+import { analysedPart } from "../../../runtime/parts/analysedPart.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import { deploy } from "../../../runtime/system/deploy.ts";
 import type { DeployedInstance } from "../../../runtime/wire/address.ts";
@@ -29,7 +30,13 @@ function startBare(role: NodeClass, ...configuration: readonly unknown[]): reado
   const instance = deployment.instances[0] as DeployedInstance;
   const crashes: Error[] = [];
   const callbacks = { emit: jest.fn(), onFailure: jest.fn(), onDeadLetter: jest.fn() };
-  new ComponentHost({ deployment, parts: {}, instance, ...callbacks, onCrash: (error) => crashes.push(error) }).start();
+  new ComponentHost({
+    deployment,
+    parts: { analysed: analysedPart },
+    instance,
+    ...callbacks,
+    onCrash: (error) => crashes.push(error),
+  }).start();
   return crashes;
 }
 

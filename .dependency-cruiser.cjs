@@ -25,6 +25,9 @@ const entries = {
     "runtime/threads/index.ts",
     "runtime/ahead/index.ts",
     "runtime/tcp/index.ts",
+    "runtime/recording/index.ts",
+    // The test of a plain service starts it as an application does.
+    "runtime/entry/index.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
     "runtime/wire/reservedHandlers.ts",
   ],
@@ -106,7 +109,7 @@ const layers = {
   tools: ["simulator", "cluster", "performance", "verify", "testing", "build", "viz", "cli"],
   "tools/cluster": ["repartition", "data", "load", "process", "deploy", "local"],
   "tools/performance": ["measure", "bench", "optimizer"],
-  "tools/verify": ["durability", "refinement", "campaign", "counterexample", "worker"],
+  "tools/verify": ["durability", "refinement", "campaign", "counterexample", "worker", "threads"],
   "tools/simulator": ["observe", "workload", "host", "trace", "schedulers", "faults"],
 };
 

@@ -16,10 +16,11 @@ import { readModule } from "./frontend/read/readModules.ts";
 import { readPlans } from "./frontend/read/readPlans.ts";
 import { readComputedAhead } from "./frontend/read/readServicePredictors.ts";
 import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
-import { roleDeclarations, type DecoratedClass } from "./frontend/syntax/riven/roleDeclarations.ts";
+import { analysedRoles, type DecoratedClass } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { spanOf } from "./frontend/syntax/source/spanOf.ts";
 import { unreadableCode } from "./frontend/unreadableCode.ts";
 import { validateDeclarations } from "./frontend/validate/validateLanguage.ts";
+import { cached } from "./model/lookUp.ts";
 import type { Verdict } from "./model/plainVerdict.ts";
 import { provedAmong, type ServiceVerdict } from "./model/serviceVerdict.ts";
 import { compileProject, emitOutput, withFixes, withOutput } from "./pipeline.ts";
@@ -31,7 +32,7 @@ interface Proof {
 
 /** Returns what `riven check` and the editors show. Its files lack what a cluster needs; see `withClusters`. */
 export function compileForThreads(open: OpenProject, options: CompileOptions = {}): CompileResult {
-  const roles = roleDeclarations(open.sources);
+  const roles = analysedRoles(open);
   // RVN196 refuses a role or a plan's file beside a service.
   const hasOnlyServices = roles.every(({ isService }) => isService) && open.plan === undefined;
   if (!hasOnlyServices || isForced(options)) return compileProject(open, options);
@@ -53,13 +54,21 @@ export function withOutputForThreads(open: OpenProject, result: CompileResult, o
   return { ...complete, diagnostics: withoutRepeats([...result.diagnostics, ...complete.diagnostics]) };
 }
 
+const verdicts = new WeakMap<OpenProject, Map<string, Proof["verdict"]>>();
+
+/** Proves each service of a project once. */
+export function verdictOf(open: OpenProject, service: DecoratedClass): Proof["verdict"] {
+  const known = cached(verdicts, open, () => new Map<string, Proof["verdict"]>());
+  return cached(known, service.name, () => provePlain(open, service));
+}
+
 function analyse(open: OpenProject, services: readonly DecoratedClass[], options: CompileOptions): CompileResult {
   open.cache?.look(open.program);
   const declared = validateDeclarations(open);
   const unreadable = unreadableCode(open, declared);
   if (unreadable.length > 0) return { ...withoutRoles(open), diagnostics: unreadable, isUnreadable: true };
   const proofs = timer(options)("provePlain", () =>
-    services.map((declaration) => ({ declaration, verdict: provePlain(open, declaration) })),
+    services.map((declaration) => ({ declaration, verdict: verdictOf(open, declaration) })),
   );
   const unproved = proofs.filter(({ verdict }) => verdict.kind !== "proved");
   const interpret = (some: readonly Proof[]): CompileResult => {

@@ -17,7 +17,12 @@ export class BoundModules {
 
   /** The modules on whose imports the list depends. */
   get inputs(): readonly string[] {
-    return this.#listed === "all" ? [] : (this.#listed ?? []);
+    return this.#listed === "all" ? [] : this.#modulesOf(() => true);
+  }
+
+  /** Tests whether a service that runs on threads only imports a module. Call {@link has} first. */
+  isOfPlainService(file: string): boolean {
+    return this.#modulesOf((manifest) => !hasComponents(manifest)).includes(resolve(file));
   }
 
   has(file: string): boolean {
@@ -34,8 +39,12 @@ export class BoundModules {
     this.#manifests.clear();
     const sources = findSources(root);
     if (maySimulate(sources) || bindsAll(root, this.#read(sources))) return "all";
+    return this.#modulesOf(hasComponents);
+  }
+
+  #modulesOf(isSelected: (manifest: Manifest) => boolean): readonly string[] {
     return [...this.#manifests]
-      .filter(([, manifest]) => hasComponents(manifest))
+      .filter(([, manifest]) => isSelected(manifest))
       .flatMap(([folder, { inputs }]) => Object.keys(inputs).map((path) => resolve(folder, path)));
   }
 

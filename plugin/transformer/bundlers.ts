@@ -120,8 +120,7 @@ function workerModules(protocol: BuiltProtocol, service: BuiltRole | undefined):
   if (service !== undefined) {
     const module = servicesModule(protocol);
     if (module === undefined) return undefined;
-    const modules = { roles: [service.file], rewritten: undefined, plain: { module, name: service.name } };
-    return modules;
+    return { roles: [service.file], rewritten: undefined, plain: { module, name: service.name } };
   }
   if (roles.every((role) => plain.some(({ name }) => name === role.name))) return undefined;
   return { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
@@ -139,7 +138,10 @@ function bindModules(bound: BoundModules): UnpluginOptions {
     file: string,
   ): BoundModule | undefined {
     if (!isProjectModule(file) || !existsSync(file)) return undefined;
-    if (bound.has(file)) return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
+    const binding = { buildSync, tsconfig: nearestConfig(dirname(file)) };
+    if (bound.has(file)) return bindModule(code, file, binding);
+    // A bundle would lose the names of a plain service's classes, and the modules of its sinks.
+    if (bound.isOfPlainService(file)) return bindModule(code, file, { ...binding, onlyRecords: true });
     // A bundler caches the module, which a role may import later.
     for (const input of bound.inputs) this.addWatchFile(input);
     return undefined;

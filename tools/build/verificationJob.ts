@@ -34,6 +34,8 @@ export function jobForOutput(
     ...jobFor(folder, deriveWorkload(folder, protocol, { ...schema, roles }), roleModules(root, protocol)),
     rewrittenModule: outputIndex(folder, (path) => Object.hasOwn(overlay, path)),
     overlay,
+    // A `run.ts` lists the nodes of a cluster, among which are the plain services.
+    ...(plain.some((name) => Object.hasOwn(schema.roles, name)) && { isPartial: true, runModule: undefined }),
     budget: buildBudget(protocol),
     shrink: SHRINK_RUNS,
   };

@@ -8,7 +8,7 @@ const derived = new WeakMap<OpenProject, Map<string, OpenProject>>();
 /** Derives a project in which some services are ordinary classes, and whose sources are those of the others. */
 export function withoutServices(open: OpenProject, services: readonly { readonly name: string }[]): OpenProject {
   if (services.length === 0) return open;
-  const names = services.map(({ name }) => name).sort();
+  const names = [...(open.leftOut ?? []), ...services.map(({ name }) => name)].sort();
   const known = cached(derived, open, () => new Map<string, OpenProject>());
   return cached(known, names.join(), () => leaveOut(open, new Set(names)));
 }

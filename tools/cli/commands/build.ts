@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { Option } from "commander";
 import { compileCached } from "../../build/compilation.ts";
+import { testableIn, testOnThreads } from "../../build/testOnThreads.ts";
 import { jobForOutput } from "../../build/verificationJob.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
@@ -21,6 +22,7 @@ import { existingFolder, displayPath, explainWriteErrors } from "../folder.ts";
 import { buildApplications } from "../inPlace/buildApplications.ts";
 import { withApplications } from "../inPlace/withApplications.ts";
 import type { Outcome } from "../outcome.ts";
+import { describeTests } from "../verify/describeTests.ts";
 import { describeVerification } from "../verify/describeVerification.ts";
 
 interface BuildOptions {
@@ -29,11 +31,14 @@ interface BuildOptions {
   readonly verify: boolean;
 }
 
+const NOT_TESTED = "not tested: --no-verify skipped the test on threads.";
+
 export function declare(command: RivenCommand): void {
   command
     .description(
       "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
         "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
+        "A plain service is tested on real threads instead. " +
         "Writes nothing if the static checker refuses a step or the verifier finds a counterexample.",
     )
     .folderArgument()
@@ -64,7 +69,10 @@ async function build(folder: string, options: BuildOptions, context: Context): P
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
   const onStart = (): void => context.progress("verifying the rewritten protocol against the original ...");
   const verified = options.verify ? verifyOutput(compiled, onStart) : undefined;
-  const diagnostics = [...compiled.diagnostics, ...(verified?.diagnostics ?? [])];
+  const tested = options.verify
+    ? testOnThreads(compiled, (name) => context.progress(`testing ${name} on threads ...`))
+    : [];
+  const diagnostics = [compiled, verified, ...tested].flatMap((step) => step?.diagnostics ?? []);
   const outcome = writeOrCompare(path, { ...compiled, diagnostics }, options.check === true, context);
   const isRewritten = jobForOutput(compiled) !== undefined;
   const { text, result } = describeVerification(verified, context);
@@ -74,11 +82,18 @@ function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOpt
   const services = isBuilt ? [...describeServices(compiled), ...describeThreadsOnly(compiled.services)] : [];
   // The threads of a service always restart together.
   const summary = (services.length > 0 ? services : restarts).map((line) => wrap(line, "")).join("\n");
-  const parts = [isRewritten ? text : "", summary, outcome.text];
+  const tests = describeTests(tested, displayPath(path, context.io.cwd), context.colours);
+  const isSkipped = !options.verify && testableIn(compiled).length > 0;
+  const parts = [isRewritten ? text : "", isSkipped ? NOT_TESTED : tests.text, summary, outcome.text];
   return {
     ...outcome,
     text: parts.filter((part) => part !== "").join("\n\n"),
-    result: { ...outcome.result, verification: isRewritten ? result : null, restarts },
+    result: {
+      ...outcome.result,
+      verification: isRewritten ? result : null,
+      restarts,
+      ...(tested.length > 0 && { tests: tests.result }),
+    },
   };
 }
 

@@ -1,4 +1,9 @@
 import { Option } from "commander";
+import { isError } from "../../../plugin/diagnostics/index.ts";
+import { hasService } from "../../../plugin/internal.ts";
+import { findAheadModules } from "../../../plugin/loader/findAheadModules.ts";
+import { compileCached } from "../../build/compilation.ts";
+import { testableIn } from "../../build/testOnThreads.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
 import { verifyStages, totalsOf, type Stage, type VerifiedStage, MAX_STEPS } from "../../verify/campaign/campaign.ts";
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
@@ -9,10 +14,10 @@ import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import { WORKLOADS, type Violation, type Workload, type WorkloadName } from "../../verify/index.ts";
 import type { RivenCommand } from "../command.ts";
-import type { Context } from "../context.ts";
+import { compilerProgress, type Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { verifyCommand } from "../inPlace/verifyCommand.ts";
-import { requireProtocol } from "../inPlace/withApplications.ts";
+import { joinOutcomes, requireProtocol } from "../inPlace/withApplications.ts";
 import { loadProbedWorkloads, type LoadedWorkloads } from "../loadModules.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, wholeNumber } from "../numbers.ts";
@@ -26,6 +31,7 @@ import {
 } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
 import { reportCounterexample } from "../verify/reportCounterexample.ts";
+import { recordAndTest, testPlainServices } from "../verify/verifyPlainServices.ts";
 
 interface VerifyCommandOptions extends OutputOptions {
   readonly seeds: number;
@@ -48,7 +54,7 @@ export function declare(command: RivenCommand): void {
       "Runs the rewritten protocol in a simulator that delivers messages in any order, and replays the original against " +
         "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample, " +
         "says what a client saw, and shows the activations that matter. --verbose shows all, with their code. " +
-        "After --, it takes a command, such as your tests, and tests the claims of Ahead and pure with its calls.",
+        "After --, it takes a command, such as your tests, and tests plain services and the claims of Ahead and pure with its calls.",
     )
     .argument(
       "[folder]",
@@ -87,16 +93,30 @@ export function declare(command: RivenCommand): void {
     )
     .addHelpText("after", "\n--save, --save-test and --svg write a file only if there is a counterexample.")
     .performs((folder: string | undefined, options: VerifyCommandOptions, context: Context) => {
-      if (context.userCommand !== undefined) return verifyCommand(folder ?? ".", context.userCommand, context);
+      if (context.userCommand !== undefined) return withCommand(folder ?? ".", context.userCommand, context);
       if (options.replay !== undefined) return replayFile(options.replay, folder, options, context);
       return sampleRuns(existingFolder(folder ?? ".", context.io.cwd), options, context);
     });
+}
+
+async function withCommand(folder: string, command: readonly string[], context: Context): Promise<Outcome> {
+  const path = existingFolder(folder, context.io.cwd);
+  const compiled = hasService(path) ? compileCached(path, compilerProgress(context)).result : undefined;
+  if (compiled?.diagnostics.some(isError) === true)
+    return { diagnostics: compiled.diagnostics, root: compiled.root, text: "", result: null };
+  if (compiled === undefined || testableIn(compiled).length === 0) return verifyCommand(folder, command, context);
+  const tested = await recordAndTest(compiled, command, context);
+  if (findAheadModules(path).length === 0) return tested;
+  return joinOutcomes(await verifyCommand(folder, command, context), tested);
 }
 
 async function sampleRuns(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours } = context;
   checkOutputs(options, io.cwd);
   requireProtocol(folder, "verify");
+  const built = hasService(folder) ? compileCached(folder).built() : undefined;
+  // A service that runs on threads only has no components to simulate.
+  if (built?.protocol.roles.length === 0 && testableIn(built).length > 0) return testPlainServices(built, context);
   const loaded = await loadProbedWorkloads(folder, io, options.workload);
   const stages = await withUsageErrors(() => verifyStages(listStages(loaded, options, context)));
   const counted = totalsOf(stages, options.workload === undefined ? loaded.workloads : []);

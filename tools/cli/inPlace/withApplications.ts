@@ -24,7 +24,10 @@ export async function withApplications(
   if (isUnused && hasRoles(path)) return onProtocol();
   const own = await inPlace(applications, context);
   if (!hasRoles(path)) return own;
-  const other = await onProtocol();
+  return joinOutcomes(own, await onProtocol());
+}
+
+export function joinOutcomes(own: Outcome, other: Outcome): Outcome {
   return {
     diagnostics: [own, other].flatMap(({ diagnostics = [], root = "" }) =>
       diagnostics.map((each) => withAbsoluteFiles(each, root)),

@@ -13,6 +13,8 @@ export interface VerificationJob {
   readonly roleModules: readonly string[];
   /** The path of `run.ts`, if there is one. */
   readonly runModule: string | undefined;
+  /** The rewrite has further roles than the specification. */
+  readonly isPartial?: true;
   readonly rewrittenModule: string;
   /** File contents that override the disk: the compiler's output, which is written only if it passes. */
   readonly overlay: { readonly [path: string]: string };

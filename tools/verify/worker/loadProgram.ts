@@ -1,5 +1,5 @@
 /** Loads the workloads and the rewritten system from an author's compiled modules. */
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
+import { type RewrittenSystem, type SystemDefinition, withRoutesOf } from "../../../runtime/index.ts";
 import { defaultOf, systemIn } from "../../cluster/importedModule.ts";
 import type { LoadedCode } from "../../simulator/index.ts";
 import { isolatedFieldsOf } from "../campaign/isolation.ts";
@@ -35,6 +35,11 @@ export async function loadProgram(
   const load = (path: string): Promise<Module> => first(path).import();
   const declared = runModule === undefined ? undefined : systemIn(await load(runModule));
   const modules = await Array.fromAsync(roleModules, load);
+  // A build verifies the other services of a folder without the plain ones.
+  const select = (value: unknown): RewrittenSystem =>
+    job.isPartial === true
+      ? withRoutesOf(value as RewrittenSystem, Object.keys(spec.schema.roles))
+      : (value as RewrittenSystem);
   const reloaderOf =
     (workload: Workload): LoadedCode["reload"] =>
     (isRewritten, seed) => {
@@ -45,7 +50,7 @@ export async function loadProgram(
         if (value === undefined) throw new Error("A module awaits at its top level.");
         return value;
       };
-      const rewritten = isRewritten ? (requireDefault(rewrittenModule) as RewrittenSystem) : undefined;
+      const rewritten = isRewritten ? select(requireDefault(rewrittenModule)) : undefined;
       const own = runModule === undefined ? undefined : (requireDefault(runModule) as SystemDefinition);
       return { system: reloadWorkload(workload, spec, roleModules.map(require), own), rewritten };
     };
@@ -56,6 +61,6 @@ export async function loadProgram(
     const code: LoadedCode = { cover: counter.cover, reload, sharedPackages };
     return { name: workload.name, system: { ...workload.system, code } };
   });
-  const loadRewritten = async (): Promise<RewrittenSystem> => defaultOf(await load(rewrittenModule)) as RewrittenSystem;
+  const loadRewritten = async (): Promise<RewrittenSystem> => select(defaultOf(await load(rewrittenModule)));
   return { workloads, loadRewritten, counter };
 }

@@ -1,0 +1,114 @@
+/** Tests the plain services of a compilation on real threads, each in a child process, and caches the passes. */
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createDiagnostic, type Diagnostic, isDisabled } from "../../plugin/diagnostics/index.ts";
+import {
+  type CompileResult,
+  type ProvedService,
+  printPlainModule,
+  provedAmong,
+  readCached,
+  writeCached,
+} from "../../plugin/internal.ts";
+import { ownModule } from "../../plugin/loader/ownModule.ts";
+import type { ServiceRecording } from "../../runtime/recording/index.ts";
+import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
+import type { ThreadTestJob, ThreadTestReport } from "../verify/threads/job.ts";
+import { spawnJob } from "./spawnJob.ts";
+import { openEntry } from "./verificationCache.ts";
+
+const MAIN = ownModule("tools/verify/threads/threadTestMain");
+/** Each call has a limit of its own. This one catches a module that never loads. */
+const TIMEOUT_MINUTES = 1;
+/** Each takes two starts of the service. */
+const MOST_RECORDINGS = 8;
+const CALLS_SHOWN = 6;
+
+export interface TestedService {
+  readonly name: string;
+  /** Absent if there was nothing to run. */
+  readonly report?: ThreadTestReport;
+  readonly cached: boolean;
+  /** The output must not be written if any of these is an error. */
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+/** @param onStart Called before a process starts, on a cache miss. */
+export function testOnThreads(compiled: CompileResult, onStart?: (name: string) => void): readonly TestedService[] {
+  return testableIn(compiled).map((service) => {
+    const { name, span, plain, promised } = service;
+    const recordings = (readCached(compiled.folder, `recording-${name}`, name) ?? []) as readonly ServiceRecording[];
+    const [file, module] = [join(compiled.root, span.file), printPlainModule(plain, "module", name)];
+    const job: ThreadTestJob = { name, file, module, recordings, generates: promised.length === 0 };
+    if (recordings.length === 0 && !job.generates) return { name, cached: false, diagnostics: [] };
+    const entry = openEntry<ThreadTestReport>(compiled.folder, `threads-${name}`, job);
+    if (entry.pass === undefined) onStart?.(name);
+    const report = entry.pass ?? spawnTest(job);
+    const found = diagnose(report, service);
+    if (entry.pass === undefined && found.length === 0) entry.store(report);
+    const diagnostics = found.filter((diagnostic) => !isDisabled(diagnostic, compiled.comments));
+    return { name, report, cached: entry.pass !== undefined, diagnostics };
+  });
+}
+
+/** A class that stays whole runs on one thread anyway. */
+export function testableIn({ services, files }: CompileResult): readonly ProvedService[] {
+  return files.length === 0 ? [] : provedAmong(services).filter(({ plain }) => plain.isWhole !== true);
+}
+
+/** Replaces the recordings of a service by the few that call the most methods. Returns their number. */
+export function keepRecordings(folder: string, name: string, recordings: readonly ServiceRecording[]): number {
+  const kept: ServiceRecording[] = [];
+  const methodsOf = ({ calls }: ServiceRecording): ReadonlySet<string> => new Set(calls.map(({ method }) => method));
+  let rest = [...new Map(recordings.map((recording) => [JSON.stringify(recording), recording])).values()];
+  let covered = new Set<string>();
+  while (kept.length < MOST_RECORDINGS) {
+    const gain = (recording: ServiceRecording): number => methodsOf(recording).difference(covered).size;
+    const [best, ...others] = rest.toSorted((a, b) => gain(b) - gain(a) || b.calls.length - a.calls.length);
+    if (best === undefined) break;
+    kept.push(best);
+    [rest, covered] = [others, covered.union(methodsOf(best))];
+  }
+  writeCached(folder, `recording-${name}`, name, kept);
+  return kept.length;
+}
+
+function spawnTest(job: ThreadTestJob): ThreadTestReport {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "riven-test-"));
+  const report = spawnJob<ThreadTestReport>([MAIN, scratch.path], job, "The test", TIMEOUT_MINUTES);
+  return typeof report === "string"
+    ? { inputs: [], recorded: 0, generated: 0, neverReturned: [], failure: report }
+    : report;
+}
+
+function diagnose({ difference, failure }: ThreadTestReport, service: ProvedService): readonly Diagnostic[] {
+  const { name, nameSpan, promised } = service;
+  const note = (text: string): string => abbreviate(text, LONGEST_SENTENCE);
+  if (difference !== undefined) {
+    const { method, calls, onOne, onTwo } = difference;
+    const omitted = calls.length > CALLS_SHOWN ? [`${String(calls.length - CALLS_SHOWN)} other calls`] : [];
+    return [
+      createDiagnostic("RVN432", `\`${name}.${method}\` answers differently on two threads than on one`, nameSpan, {
+        label: "a test on real threads has found this",
+        scenario: [
+          `the calls were ${[...omitted, ...calls.slice(-CALLS_SHOWN).map(note)].join(", ")}.`,
+          note(`on one thread, the last one ${onOne}.`),
+          note(`on two threads, it ${onTwo}.`),
+        ],
+        help:
+          promised.length === 0
+            ? "if the method relies on `pure` or `sink`, correct the declaration that is false. If none is, please report a bug."
+            : "keys share state through the code that `isolated` covers. Keep that state under the key, or in the application.",
+      }),
+    ];
+  }
+  if (failure === undefined) return [];
+  return [
+    createDiagnostic("RVN435", `the test of \`${name}\` on threads is incomplete`, nameSpan, {
+      label: "this service did not start",
+      scenario: [note(failure)],
+      help: "correct what the note reports. If the constructor has rejected generated arguments, give its parameters defaults.",
+    }),
+  ];
+}

@@ -1,0 +1,127 @@
+/**
+ * Tests a plain service by running the same calls on one thread, which is the plain class, and on two. This finds state
+ * that keys share behind the proof's back:
+ *
+ *     const next = counter();                  // each thread has its own
+ *     @Ask() take(queue: string) { return next(); }
+ *
+ * Real clocks and random sources make results differ too, so a difference counts only if it survives several repetitions.
+ */
+import { inspect, types } from "node:util";
+import { errorText } from "../../errorText.ts";
+import type { Difference, ThreadTestJob, ThreadTestReport } from "./job.ts";
+import { runScenario, type Outcome, type Run, type Subject } from "./runScenario.ts";
+import { generatedScenario, recordedScenario, tryGenerating, type Scenario } from "./scenarios.ts";
+
+/** In milliseconds: for the calls of all first runs together, and for a single call. */
+const [BUDGET, PATIENCE] = [600, 1000];
+/** The other runs make only calls that have returned before, so this limit is for a busy machine. */
+const LONG_PATIENCE = 5000;
+/** A result that is one of two by chance passes for a difference once in 100,000 times. */
+const REPETITIONS = 8;
+const LONGEST_PAUSE = 20;
+
+export async function compareThreads(
+  subject: Subject,
+  { recordings, generates }: ThreadTestJob,
+): Promise<Omit<ThreadTestReport, "inputs">> {
+  const { service } = subject;
+  const generated = generates ? tryGenerating(() => generatedScenario(service)) : undefined;
+  const recorded = recordings.map((recording) => recordedScenario(recording, service));
+  const scenarios = [...recorded, ...(generated === undefined ? [] : [generated])];
+  const [hanging, returned] = [new Set<string>(), new Set<string>()];
+  const counts = { recorded: 0, generated: 0 };
+  let failure: string | undefined;
+  let difference: Difference | undefined;
+  for (const scenario of scenarios) {
+    try {
+      const { made, run } = await runFirst(subject, scenario, hanging, BUDGET / scenarios.length);
+      difference = await findDifference(subject, made, run);
+      for (const [index, { method, isRepeated }] of made.calls.entries()) {
+        if ("value" in (run.outcomes[index] ?? {})) returned.add(method);
+        if (isRepeated !== true) counts[scenario === generated ? "generated" : "recorded"] += 1;
+      }
+    } catch (error) {
+      failure ??= errorText(error);
+    }
+    if (difference !== undefined) break;
+  }
+  const neverReturned = Object.keys(service.methods).filter((method) => !returned.has(method));
+  return { ...counts, neverReturned, failure, difference };
+}
+
+/** Runs a scenario on one thread, and returns the part of it that ends in time. It adds to the methods that hang. */
+async function runFirst(
+  subject: Subject,
+  scenario: Scenario,
+  hanging: Set<string>,
+  budget: number,
+): Promise<{ readonly made: Scenario; readonly run: Run }> {
+  for (;;) {
+    const calls = scenario.calls.filter(({ method }) => !hanging.has(method));
+    const run = await runScenario(subject, { ...scenario, calls }, { threads: 1, budget, patience: PATIENCE });
+    if (run.hung === undefined) return { made: { ...scenario, calls: calls.slice(0, run.outcomes.length) }, run };
+    hanging.add(run.hung.method);
+  }
+}
+
+async function findDifference(subject: Subject, scenario: Scenario, first: Run): Promise<Difference | undefined> {
+  const expected = first.outcomes.map(flatten);
+  let suspects = expected.flatMap((parts, call) => [...parts.keys()].map((path) => ({ call, path })));
+  let pause = 0;
+  let onTwo = first;
+  const keep = async (threads: number, isEqual: boolean): Promise<Run> => {
+    const calls = scenario.calls.slice(0, (suspects.at(-1)?.call ?? -1) + 1);
+    const run = await runScenario(subject, { ...scenario, calls }, { threads, pause, patience: LONG_PATIENCE });
+    const actual = [...run.outcomes, ...(run.hung === undefined ? [] : [HUNG])].map(flatten);
+    suspects = suspects.filter(
+      ({ call, path }) => call < actual.length && (actual[call]?.get(path) === expected[call]?.get(path)) === isEqual,
+    );
+    return run;
+  };
+  for (let repetition = 0; repetition < REPETITIONS && suspects.length > 0; repetition += 1) {
+    // A timer may always fire between two calls on two threads, and never on one. Slow calls reveal that.
+    pause = repetition === 2 ? Math.min(LONGEST_PAUSE, Math.ceil(Math.max(first.slowest, onTwo.slowest))) : 0;
+    onTwo = await keep(2, false);
+    if (suspects.length > 0) await keep(1, true);
+  }
+  const [found] = suspects;
+  if (found === undefined) return undefined;
+  const calls = scenario.calls.slice(0, found.call + 1);
+  return {
+    method: calls.at(-1)?.method ?? "",
+    calls: calls.map(({ method, args }) => `${method}(${args.map(print).join(", ")})`),
+    onOne: printOutcome(first.outcomes[found.call]),
+    onTwo: printOutcome(onTwo.outcomes[found.call]),
+  };
+}
+
+const HUNG: Outcome = { error: "no result" };
+
+/** Lists the parts of an outcome by their paths, so that a timestamp in a result does not hide its other properties. */
+function flatten(outcome: Outcome): ReadonlyMap<string, string> {
+  const parts = new Map<string, string>();
+  const visit = (value: unknown, path: string, outer: readonly unknown[]): void => {
+    const children = outer.includes(value) ? undefined : childrenOf(value);
+    parts.set(path, children === undefined ? inspect(value, WHOLE) : `${String(children.length)} parts`);
+    for (const [index, child] of children?.entries() ?? []) visit(child, `${path}.${String(index)}`, [...outer, value]);
+  };
+  visit(outcome, "", []);
+  return parts;
+}
+
+const WHOLE = { maxStringLength: null, maxArrayLength: null };
+
+function childrenOf(value: unknown): readonly unknown[] | undefined {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value) || types.isDate(value)) return undefined;
+  return Array.isArray(value) || types.isMap(value) || types.isSet(value) ? [...value] : Object.entries(value);
+}
+
+function printOutcome(outcome: Outcome | undefined): string {
+  if (outcome === undefined) return "never returns";
+  return "value" in outcome ? `returns ${print(outcome.value)}` : `throws ${outcome.error}`;
+}
+
+function print(value: unknown): string {
+  return inspect(value, { depth: 4, breakLength: Infinity, compact: true, maxStringLength: 80, maxArrayLength: 10 });
+}

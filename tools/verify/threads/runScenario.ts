@@ -1,0 +1,102 @@
+/** Makes the calls of a scenario on a new instance of a service, one after the other. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { PlainParameter, PlainService } from "../../../decorators/plainService.ts";
+import { idsIn } from "../../../runtime/recording/index.ts";
+import type { Call, Scenario } from "./scenarios.ts";
+
+export interface Started {
+  readonly methods: { readonly [method: string]: (...args: readonly unknown[]) => Promise<unknown> };
+  stop(): Promise<void>;
+}
+
+export interface Subject {
+  readonly service: PlainService;
+  start(args: readonly unknown[], threads: number): Promise<Started>;
+}
+
+export type Outcome = { readonly value: unknown } | { readonly error: string };
+
+export interface Run {
+  /** Of the first calls. There are fewer if one has hung, or if the time was up. */
+  readonly outcomes: readonly Outcome[];
+  /** The call that has neither returned nor thrown. */
+  readonly hung: Call | undefined;
+  /** The duration of the slowest call, in milliseconds. */
+  readonly slowest: number;
+}
+
+export interface RunSettings {
+  readonly threads: number;
+  /** The milliseconds to wait before each call. */
+  readonly pause?: number;
+  /** The milliseconds after which it makes no further call. */
+  readonly budget?: number;
+  /** The milliseconds for which it waits for a call. */
+  readonly patience: number;
+}
+
+export async function runScenario(subject: Subject, scenario: Scenario, settings: RunSettings): Promise<Run> {
+  const { threads, pause = 0, budget = Infinity, patience } = settings;
+  const { service } = subject;
+  const started = await subject.start(withStandIns(scenario.args, service.parameters), threads);
+  const outcomes: Outcome[] = [];
+  const drawn = { first: new Map<unknown, unknown>(), repeated: new Map<unknown, unknown>() };
+  let [spent, slowest] = [0, 0];
+  for (const call of scenario.calls) {
+    if (spent > budget && call.isRepeated !== true) break;
+    if (pause > 0) await sleep(pause);
+    const ids = call.isRepeated === true ? drawn.repeated : drawn.first;
+    const args = withStandIns(replaceIds(call.args, ids) as unknown[], service.methods[call.method]?.parameters ?? []);
+    const begun = performance.now();
+    const outcome = await within(patience, outcomeOf(started, call.method, args));
+    if (outcome === undefined) {
+      // Stopping waits for the call too.
+      started.stop().catch(() => undefined);
+      return { outcomes, hung: call, slowest };
+    }
+    const duration = performance.now() - begun;
+    [spent, slowest] = [spent + duration, Math.max(slowest, duration)];
+    outcomes.push(outcome);
+    const actual = "value" in outcome ? idsIn(outcome.value) : [];
+    for (const [index, id] of call.ids.entries()) if (!ids.has(id)) ids.set(id, actual[index] ?? id);
+  }
+  await within(
+    patience,
+    started.stop().catch(() => undefined),
+  );
+  return { outcomes, hung: undefined, slowest };
+}
+
+async function outcomeOf({ methods }: Started, method: string, args: readonly unknown[]): Promise<Outcome> {
+  try {
+    return { value: await methods[method]?.(...args) };
+  } catch (error) {
+    return { error: String(error) };
+  }
+}
+
+async function within<T>(milliseconds: number, work: Promise<T>): Promise<T | undefined> {
+  const { promise: expired, resolve } = Promise.withResolvers<undefined>();
+  using _timer = setTimeout(resolve, milliseconds, undefined);
+  return await Promise.race([work, expired]);
+}
+
+/** Copies plain data, with the ids that this run has drawn in place of the recorded ones. */
+function replaceIds(value: unknown, ids: ReadonlyMap<unknown, unknown>, outer: readonly unknown[] = []): unknown {
+  if (typeof value !== "object" || value === null || outer.includes(value)) return ids.get(value) ?? value;
+  const inner = (part: unknown): unknown => replaceIds(part, ids, [...outer, value]);
+  if (Array.isArray(value)) return value.map(inner);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, inner(part)]));
+}
+
+/** Gives each handle an object whose methods do nothing. */
+function withStandIns(args: readonly unknown[], parameters: readonly PlainParameter[]): readonly unknown[] {
+  return args.map((value, index) => {
+    const handle = parameters[index]?.handle;
+    if (handle === undefined) return value;
+    const inert = (result: string | undefined) => (): unknown => (result === "promise" ? Promise.resolve() : undefined);
+    const methods = Object.entries(handle).map(([name, result]) => [name, inert(result)] as const);
+    return "" in handle ? inert(handle[""]) : Object.fromEntries(methods);
+  });
+}

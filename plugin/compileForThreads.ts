@@ -67,9 +67,8 @@ function analyse(open: OpenProject, services: readonly DecoratedClass[], options
   const declared = validateDeclarations(open);
   const unreadable = unreadableCode(open, declared);
   if (unreadable.length > 0) return { ...withoutRoles(open), diagnostics: unreadable, isUnreadable: true };
-  const proofs = timer(options)("provePlain", () =>
-    services.map((declaration) => ({ declaration, verdict: verdictOf(open, declaration) })),
-  );
+  timer(options)("provePlain", () => Object.fromEntries(services.map((role) => [role.name, verdictOf(open, role)])));
+  const proofs = services.map((declaration) => ({ declaration, verdict: verdictOf(open, declaration) }));
   const unproved = proofs.filter(({ verdict }) => verdict.kind !== "proved");
   const interpret = (some: readonly Proof[]): CompileResult => {
     const others = proofs.filter((proof) => !some.includes(proof)).map(({ declaration }) => declaration);

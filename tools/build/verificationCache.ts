@@ -26,7 +26,7 @@ export interface CacheEntry<Report = VerificationReport> {
 
 /** Opens the cache entry of a job for the protocol in `folder`. */
 export function openCacheEntry(folder: string, job: VerificationJob): CacheEntry {
-  return openEntry(folder, "verification", job, job.runModule);
+  return openEntry(folder, job.isPartial === true ? "partial-verification" : "verification", job, job.runModule);
 }
 
 /** @param module One that the job loads besides the protocol. */

@@ -1,11 +1,196 @@
 /** Proves that a service can run as written, with one instance for each thread; see docs/internals/plain-services.md. */
+import { ts } from "ts-morph";
+import type { PlainMethod, PlainService } from "../../../decorators/plainService.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Verdict } from "../../model/plainVerdict.ts";
+import type { ModuleExport, Verdict } from "../../model/plainVerdict.ts";
 import type { OpenProject } from "../project/project.ts";
+import { isolatedFields } from "../read/readIsolated.ts";
+import { portName } from "../read/readPorts.ts";
+import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
+import { isProjectImport } from "../syntax/source/isProjectImport.ts";
+import { memberType } from "../types/ownClasses.ts";
+import { isScalar } from "../types/typeKinds.ts";
+import { findApplicationWrites } from "./applicationWrites.ts";
+import { reportEntity } from "./entity.ts";
+import { errorClassesOf } from "./errorClasses.ts";
+import { Facts, type Parameters } from "./facts.ts";
+import { Routes } from "./keys/routes.ts";
+import { findOutParameters } from "./outParameters.ts";
+import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
+import { Problems } from "./problems.ts";
+import { readServiceClass, type ServiceClass } from "./serviceClass.ts";
+import { changedFields, checkModules, reportChangedFields } from "./sharedState.ts";
+import { Signatures } from "./signatures.ts";
+import { exportOf, TopLevels } from "./topLevel.ts";
 
 export type PlainVerdict = Verdict<Diagnostic>;
 
-export function provePlain(_open: OpenProject, _service: DecoratedClass): PlainVerdict {
-  return { kind: "ineligible", reason: "the proof has no rules yet", errors: [] };
+export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdict {
+  const service = readServiceClass(open, role);
+  if (typeof service === "string") return { kind: "ineligible", reason: service, errors: [] };
+  const problems = new Problems(open.root);
+  const signatures = new Signatures(service, problems);
+  const parameters = readParameters(service, signatures);
+  const facts = new Facts(service, parameters);
+  if (!facts.isComplete) return { kind: "ineligible", reason: "it reaches too much code", errors: [] };
+
+  const topLevels = new TopLevels(facts, signatures, problems);
+  const writes = findApplicationWrites(facts, topLevels);
+  const errors = [
+    ...findOutParameters(facts, parameters),
+    ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic),
+  ];
+  const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({
+    kind: "refused",
+    reason: diagnostics[0]?.message ?? "",
+    diagnostics,
+    errors,
+  });
+  const foreign = foreignUses(facts, topLevels);
+  const ports = portsOf(facts);
+  if (ports === undefined || foreign.some(({ what }) => what === "`riven`"))
+    return { kind: "ineligible", reason: "it uses a feature of roles", errors };
+
+  const isWhole = service.options.has("ahead") && service.options.size === 1;
+  const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
+  const unread = [...foreign, ...checkModules(facts, topLevels, problems)];
+  const base =
+    service.foreignBase !== undefined && !isEmitter(service.foreignBase, open.checker)
+      ? service.foreignBase
+      : undefined;
+  const cause = base ?? [...changed.values()][0];
+  if (cause !== undefined && (base === undefined ? changed.size > 2 * facts.keyed.size : facts.keyed.size === 0))
+    return refuse([reportEntity(service, parameters, cause, unread.length > 0 || base !== undefined)]);
+  if (base !== undefined)
+    problems.report(base, "RVN138", `\`${role.name}\` extends a class that Riven does not read`, base, {
+      label: "all keys share the state of this class",
+      help: "extend only `EventEmitter`, or a class of the project.",
+    });
+  reportChangedFields(changed, problems);
+  const routes = isWhole ? undefined : new Routes(facts, parameters, signatures, problems);
+  if (isWhole) checkPredictors(facts, problems);
+  const methods = describeMethods(facts, parameters, routes, signatures);
+  checkEffects(facts, signatures, isWhole, problems);
+  const promised = checkPromise(facts, unread, problems);
+  for (const name of isolatedFields(open, role).filter((field) => !service.members.has(field)))
+    problems.report(
+      name,
+      "RVN371",
+      `\`isolated\` names \`${name}\`, which is no field`,
+      service.options.get("isolated") ?? service.node,
+      {
+        help: "name a Map, a Set or a record of the class.",
+      },
+    );
+  const diagnostics = [
+    ...problems.diagnostics,
+    ...writes.filter(({ isCertain }) => !isCertain).map(({ diagnostic }) => diagnostic),
+  ];
+  if (diagnostics.length > 0) return refuse(diagnostics);
+  if (errors.length > 0) return { kind: "refused", reason: errors[0]?.message ?? "", diagnostics: [], errors };
+
+  const proved: PlainService<ModuleExport> = {
+    role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },
+    ...(isWhole && { isWhole }),
+    keyed: isWhole ? [] : [...facts.keyed.keys()],
+    ...(routes?.drawsKeys === true && { drawsKeys: true }),
+    parameters: parameters.ofConstructor.map(({ described }) => described),
+    methods,
+    definitions: signatures.describer.definitions(),
+    ports,
+    constants: topLevels.constants,
+    sinks: topLevels.sinks,
+    classes: [
+      ...[...signatures.classes].flatMap((node) => exportOf(node, open.checker) ?? []),
+      ...errorClassesOf(service),
+    ],
+  };
+  return { kind: "proved", service: proved, inputs: inputsOf(service), promised, errors };
+}
+
+function readParameters({ open: { checker }, node, methods }: ServiceClass, signatures: Signatures): Parameters {
+  const { symbol } = checker.getTypeAtLocation(node);
+  const signatureOf = (name: string): ts.Signature | undefined =>
+    memberType(node, name, checker)?.getCallSignatures()[0];
+  return {
+    ofConstructor: signatures.parametersOf(checker.getTypeOfSymbol(symbol).getConstructSignatures()[0]),
+    ofMethods: new Map([...methods.keys()].map((name) => [name, signatures.parametersOf(signatureOf(name))])),
+  };
+}
+
+function isEmitter(base: ts.Node, checker: ts.TypeChecker): boolean {
+  const symbol = checker.getTypeAtLocation(base).getSymbol();
+  return symbol?.name === "EventEmitter" && symbol.declarations?.some(isNodeEmitter) === true;
+}
+
+/** Returns undefined if a port has no constant name, or is made by a call. */
+function portsOf(facts: Facts): readonly string[] | undefined {
+  const reached = [...facts.state, ...facts.effects("send", "call").flatMap(({ objects }) => [...objects])];
+  const names = [...new Set(reached)]
+    .filter(({ kind, name }) => kind === "handle" && name === "port")
+    .map(({ node, phase }) => {
+      const call = facts.service.open
+        .fileAt(node.getSourceFile().fileName)
+        ?.getDescendantAtStartWithWidth(node.getStart(), node.getWidth());
+      return phase === "call"
+        ? undefined
+        : call?.isKind(ts.SyntaxKind.CallExpression) === true
+          ? portName(call)
+          : undefined;
+    });
+  return names.every((name) => name !== undefined) ? [...new Set(names)] : undefined;
+}
+
+/** A predictor runs before its turn, and perhaps not at all, so it must have no effect. */
+function checkPredictors(facts: Facts, problems: Problems): void {
+  const ahead = facts.service.options.get("ahead");
+  for (const { kind, node, objects } of ahead ? facts.effectsOf(ahead) : []) {
+    const changes =
+      kind === "write" && [...objects].some((object) => facts.state.has(object) || ts.isParameter(object.node));
+    if (changes || ["send", "sink", "defer", "assign"].includes(kind))
+      problems.report(ahead, "RVN260", "a predictor must change nothing", node, {
+        label: "this has an effect",
+        help: "only read the state, and call `pure` functions.",
+      });
+  }
+}
+
+function describeMethods(
+  facts: Facts,
+  parameters: Parameters,
+  routes: Routes | undefined,
+  signatures: Signatures,
+): PlainService["methods"] {
+  const { open, node, methods } = facts.service;
+  const { checker } = open;
+  const describe = ([name, code]: readonly [string, ts.FunctionLikeDeclaration]): readonly [string, PlainMethod] => {
+    const returned = memberType(node, name, checker)?.getCallSignatures()[0]?.getReturnType();
+    const type = (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
+    const holdsInstances = signatures.checkCopy(type, `the result of \`${name}\``, code.type ?? code.name ?? code);
+    const { route = { kind: "any" }, returnsState = false } = routes?.methods.get(name) ?? {};
+    const result = holdsInstances ? "instances" : returnsState && !isScalar(type) ? "state" : undefined;
+    return [
+      name,
+      {
+        parameters: (parameters.ofMethods.get(name) ?? []).map(({ described }) => described),
+        route,
+        ...(result && { result }),
+      },
+    ];
+  };
+  return Object.fromEntries([...methods].map(describe));
+}
+
+/** Lists the modules that the service imports, also for their types. */
+function inputsOf({ open: { checker }, node }: ServiceClass): readonly string[] {
+  const files = new Set([node.getSourceFile()]);
+  for (const { statements } of files)
+    for (const statement of statements) {
+      const specifier =
+        ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement) ? statement.moduleSpecifier : undefined;
+      const file = specifier && checker.getSymbolAtLocation(specifier)?.declarations?.find(ts.isSourceFile);
+      if (file && ts.isStringLiteral(specifier) && isProjectImport(specifier.text, file.fileName)) files.add(file);
+    }
+  return [...files].map(({ fileName }) => fileName).sort();
 }

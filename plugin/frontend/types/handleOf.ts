@@ -11,6 +11,7 @@ import { ts } from "ts-morph";
 import { isParameterName } from "../../../decorators/markers.ts";
 import type { HandleSchema } from "../../../decorators/schema.ts";
 import { globalType } from "../syntax/declarationOf.ts";
+import { isPrivateName } from "../syntax/privateNames.ts";
 import { holdsCode, membersOf } from "./typeKinds.ts";
 
 /** Returns the methods of a handle, or undefined for any other type. The type of an optional handle includes `undefined`. */
@@ -20,7 +21,8 @@ export function handleOf(declared: ts.Type, checker: ts.TypeChecker): HandleSche
   );
   if (type === undefined || other !== undefined || (type.flags & ts.TypeFlags.StructuredType) === 0) return undefined;
   if (type.getConstructSignatures().length + checker.getIndexInfosOfType(type).length > 0) return undefined;
-  const members = type.getProperties();
+  // The service can name only the public members of a class.
+  const members = type.getProperties().filter((member) => !isPrivateName(member) && !isHidden(member));
   if (type.getCallSignatures().length > 0) {
     const result = members.length === 0 ? resultOf(type, checker) : undefined;
     return result && { "": result };
@@ -32,6 +34,12 @@ export function handleOf(declared: ts.Type, checker: ts.TypeChecker): HandleSche
     methods[member.name] = result;
   }
   return members.length > 0 ? methods : undefined;
+}
+
+function isHidden({ valueDeclaration: node }: ts.Symbol): boolean {
+  return (
+    node !== undefined && (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0
+  );
 }
 
 /** A thread cannot know whether an optional method exists, and `await` would call a `then`. */

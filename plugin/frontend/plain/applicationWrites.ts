@@ -1,0 +1,94 @@
+/** Finds the places at which the application changes its own copy of a variable that the service reads on a thread. */
+import { ts } from "ts-morph";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { evaluationOrder } from "../desugar/modules.ts";
+import { isAccess, isStatic } from "../desugar/nodes.ts";
+import { importersOf, openModules } from "../settings/applicationModules.ts";
+import { isAssigned, unwrapped } from "../syntax/references.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { nodesIn } from "../syntax/walk.ts";
+import type { Facts } from "./facts.ts";
+import { PointsTo } from "./pointsTo/evaluate.ts";
+import { cellOf, reachableFrom } from "./pointsTo/heap.ts";
+import { exportOf, type TopLevels, type Variable } from "./topLevel.ts";
+
+export interface ApplicationWrite {
+  readonly diagnostic: Diagnostic;
+  /** The write names the variable, so it does not rest on an approximation. */
+  readonly isCertain: boolean;
+}
+
+export function findApplicationWrites(facts: Facts, { compared }: TopLevels): readonly ApplicationWrite[] {
+  const { open, modules, role } = facts.service;
+  const exposed = compared.filter((variable) => isExposed(variable, facts));
+  if (exposed.length === 0) return [];
+  const loaded = new Set(modules.map(({ fileName }) => fileName));
+  const paths = exposed.map(({ declaration }) => declaration.getSourceFile().fileName);
+  const importers = importersOf(open, paths).filter((path) => !loaded.has(path) && !path.includes("/rewritten/"));
+  if (importers.length === 0) return [];
+
+  const program = openModules(open, importers, () => false);
+  const roots = importers.flatMap((path) => program.getSourceFile(path) ?? []);
+  const [first] = roots;
+  if (first === undefined) return [];
+  const applicationFiles = new Set<ts.Node>(roots);
+  // A framework calls most functions of an application.
+  const pointsTo = new PointsTo(program, first.endOfFileToken, (code) => applicationFiles.has(code.getSourceFile()));
+  const { heap, variables: scopes } = pointsTo;
+  for (const file of evaluationOrder(program, roots).files)
+    scopes.moduleFrame(file, loaded.has(file.fileName) ? "load" : "outside");
+  pointsTo.solve();
+  const effects = [...heap.effects.values()].flat().filter(({ phase }) => phase === "outside");
+
+  return exposed.flatMap(({ declaration, name }): readonly ApplicationWrite[] => {
+    const file = program.getSourceFile(declaration.getSourceFile().fileName);
+    const twin =
+      file &&
+      nodesIn(file).find(
+        ({ kind, pos, end }) => kind === declaration.kind && pos === declaration.pos && end === declaration.end,
+      );
+    if (file === undefined || twin === undefined) return [];
+    const objects = reachableFrom(cellOf(scopes.moduleFrame(file), twin).values);
+    const writes = effects.filter(({ kind, variable, objects: written }) =>
+      kind === "assign"
+        ? variable === twin
+        : kind === "write" && [...written].some((object) => object.phase === "load" && objects.has(object)),
+    );
+    const namesIt = (node: ts.Node): boolean => {
+      if (ts.isIdentifier(node)) return scopes.meaningOf(node) === twin;
+      return (
+        (isAccess(node) || (ts.isCallExpression(node) && isAccess(node.expression))) &&
+        !ts.isCallExpression(node.expression) &&
+        namesIt(unwrapped(node.expression))
+      );
+    };
+    const certain = writes.find(({ node }) => namesIt(node));
+    const write = certain ?? writes[0];
+    if (write === undefined) return [];
+    const diagnostic = createDiagnostic(
+      "RVN108",
+      `the application changes \`${name}\`, which \`${role.name}\` reads`,
+      spanOf(write.node, open.root),
+      {
+        label: "this changes only the application's copy",
+        scenario: ["each thread loads the module by itself, and keeps the first value."],
+        help: "pass the value to the service, in `args` or in a call. Or change it only while a module that the service imports is loading.",
+      },
+    );
+    return [{ diagnostic, isCertain: certain !== undefined }];
+  });
+}
+
+/** Tests whether an export could lead to a write, because opening the application takes time. */
+function isExposed({ declaration, name, values }: Variable, facts: Facts): boolean {
+  const { open, classes } = facts.service;
+  const hasFields = ts.isClassDeclaration(declaration) && declaration.members.some(isStatic);
+  if ((values.length > 0 || hasFields) && exportOf(declaration, open.checker) !== undefined) return true;
+  return nodesIn(declaration.getSourceFile()).some((node) => {
+    if (!ts.isIdentifier(node) || node.text !== name || node.parent === declaration) return false;
+    const member = ts.findAncestor(node, (outer) => classes.some((one) => one === outer.parent));
+    const isOfInstance = member !== undefined && !isStatic(member);
+    return !isOfInstance && (values.length > 0 || isAssigned(node));
+  });
+}

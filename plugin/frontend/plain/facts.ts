@@ -1,0 +1,217 @@
+/** Runs the points-to analysis as a thread would run the service, and answers questions about the result. */
+import { ts } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
+import { isAssignment, thisContainer } from "../desugar/nodes.ts";
+import { unwrapped } from "../syntax/references.ts";
+import { nodesIn } from "../syntax/walk.ts";
+import { isScalar } from "../types/typeKinds.ts";
+import { accessedName, ARGUMENT, PointsTo } from "./pointsTo/evaluate.ts";
+import { cellOf, createFrame, PROTOTYPE, reachableFrom } from "./pointsTo/heap.ts";
+import type { Effect, EffectKind, HeapObject, Phase, Values } from "./pointsTo/heap.ts";
+import { SERVICE } from "./pointsTo/methods.ts";
+import type { ServiceClass } from "./serviceClass.ts";
+import type { Parameter } from "./signatures.ts";
+
+export interface Parameters {
+  readonly ofConstructor: readonly Parameter[];
+  readonly ofMethods: ReadonlyMap<string, readonly Parameter[]>;
+}
+
+export interface KeyedField {
+  readonly kind: "Map" | "Set" | "record";
+  /** The expression that creates it. */
+  readonly value: ts.Node;
+}
+
+export class Facts {
+  readonly pointsTo: PointsTo;
+  /** False if the analysis has given up. */
+  readonly isComplete: boolean;
+  readonly #instances = new Set<HeapObject>();
+  readonly #effects = new Map<string, Effect[]>();
+  readonly keyed: ReadonlyMap<string, KeyedField>;
+
+  constructor(
+    readonly service: ServiceClass,
+    parameters: Parameters,
+  ) {
+    const { open, node, modules } = service;
+    this.pointsTo = new PointsTo(open.program, node.getSourceFile().endOfFileToken);
+    for (const file of modules) this.pointsTo.variables.moduleFrame(file);
+    this.#addCalls(parameters);
+    this.isComplete = this.pointsTo.solve();
+    for (const effect of [...this.pointsTo.heap.effects.values()].flat())
+      cached(this.#effects, `${effect.kind} ${effect.phase}`, () => []).push(effect);
+    this.keyed = new Map(
+      [...service.members.keys()].flatMap((name) => this.#asKeyed(name).map((field) => [name, field])),
+    );
+  }
+
+  #addCalls({ ofConstructor, ofMethods }: Parameters): void {
+    const { pointsTo, service } = this;
+    const { heap, variables } = pointsTo;
+    const { node } = service;
+    const module = variables.moduleFrame(node.getSourceFile());
+    const valuesOf = (declaration: ts.Node): Values =>
+      heap.get(cellOf(variables.moduleFrame(declaration.getSourceFile()), declaration));
+    const given = ({ node: parameter, type, described: { handle }, classes }: Parameter): Values => {
+      if (handle !== undefined)
+        return [heap.allocate("handle", parameter, { name: "" in handle ? "function" : "object" })];
+      if (isScalar(type)) return [];
+      const copy = heap.allocate("data", parameter, { name: ARGUMENT });
+      heap.store(
+        copy,
+        PROTOTYPE,
+        classes.flatMap(valuesOf).flatMap((made) => heap.load(made, "prototype")),
+      );
+      if (classes.length > 0) heap.callImplicit(copy);
+      return [copy];
+    };
+    const constructing = createFrame(node, "construct", module);
+    const instances = cellOf(constructing, "this");
+    pointsTo.addTask(constructing, () => {
+      for (const made of valuesOf(node)) {
+        const instance = heap.instantiate(made, node);
+        cellOf(instance, SERVICE);
+        this.#instances.add(instance);
+        heap.add(instances, [instance]);
+        heap.call([made], { node, self: [instance], operands: ofConstructor.map(given) });
+      }
+    });
+    pointsTo.addTask(createFrame(node, "call", module), () => {
+      const self = heap.get(instances);
+      const ahead = service.options.get("ahead");
+      const option = pointsTo.evaluate(ahead);
+      const made = ahead ? heap.call(option, { node: ahead, self: [], operands: ofConstructor.map(given) }) : [];
+      for (const [name, code] of service.methods) {
+        const operands = (ofMethods.get(name) ?? []).map(given);
+        heap.call(heap.read(self, name, code), { node: code.name ?? code, self, operands });
+        if (ahead) heap.call(heap.read([...option, ...made], name, ahead), { node: ahead, self, operands });
+      }
+    });
+  }
+
+  /** A field is keyed if it begins as an empty collection, which calls change and the constructor does not. */
+  #asKeyed(name: string): readonly KeyedField[] {
+    const [declaration, other] = this.service.members.get(name) ?? [];
+    if (declaration === undefined || other !== undefined || !ts.isPropertyDeclaration(declaration)) return [];
+    const assignments = this.effects("write", "construct")
+      .filter((effect) => effect.name === name && [...effect.objects].some((object) => this.isService(object)))
+      .map(({ node }) => node.parent);
+    const assigned = assignments.map((node) => (isAssignment(node) ? node.right : undefined));
+    const [written, ...others] = [...(declaration.initializer ? [declaration.initializer] : []), ...assigned];
+    const value = written && unwrapped(written);
+    const kind = value && others.length === 0 ? this.#emptyCollection(value) : undefined;
+    if (value === undefined || kind === undefined) return [];
+    const isChanged = (phase: Phase): boolean =>
+      this.effects("write", phase).some(({ objects }) => [...objects].some(({ node }) => node === value));
+    return isChanged("call") && !isChanged("construct") ? [{ kind, value }] : [];
+  }
+
+  #emptyCollection(value: ts.Expression): KeyedField["kind"] | undefined {
+    if (ts.isObjectLiteralExpression(value)) return value.properties.length === 0 ? "record" : undefined;
+    if (ts.isNewExpression(value) && (value.arguments ?? []).length === 0) {
+      const name = this.libraryNameOf(value.expression);
+      return name === "Map" || name === "Set" ? name : undefined;
+    }
+    const isBare =
+      ts.isCallExpression(value) &&
+      value.arguments.length === 1 &&
+      value.arguments[0]?.kind === ts.SyntaxKind.NullKeyword;
+    return isBare && this.libraryNameOf(value.expression) === "Object.create" ? "record" : undefined;
+  }
+
+  /** Returns the member of the library that an expression certainly names. */
+  libraryNameOf(written: ts.Expression): string | undefined {
+    const node = unwrapped(written);
+    const [only, other] = this.valuesOf(node);
+    if (only !== undefined) return other === undefined && only.kind === "library" ? only.name : undefined;
+    if (ts.isPropertyAccessExpression(node)) {
+      const owner = this.libraryNameOf(node.expression);
+      return owner && `${owner}.${accessedName(node) ?? ""}`;
+    }
+    const meaning = ts.isIdentifier(node) && this.pointsTo.variables.meaningOf(node);
+    return typeof meaning === "string" ? meaning : undefined;
+  }
+
+  isService(object: HeapObject): boolean {
+    return this.#instances.has(object);
+  }
+
+  /** Tests for a `this` or a `super` that is the service. */
+  isSelf(node: ts.Node): boolean {
+    if (node.kind !== ts.SyntaxKind.ThisKeyword && node.kind !== ts.SyntaxKind.SuperKeyword) return false;
+    const member = thisContainer(node);
+    const isOwn = member !== undefined && this.service.classes.some((one) => one === member.parent);
+    return (
+      isOwn &&
+      !ts.isClassStaticBlockDeclaration(member) &&
+      (ts.getCombinedModifierFlags(member as ts.Declaration) & ts.ModifierFlags.Static) === 0
+    );
+  }
+
+  topLevelValues(declaration: ts.Node): Values {
+    return [...cellOf(this.pointsTo.variables.moduleFrame(declaration.getSourceFile()), declaration).values];
+  }
+
+  /** Lists the classes of the project of which an object may be an instance. */
+  classesOf(object: HeapObject): readonly ts.ClassLikeDeclaration[] {
+    return this.pointsTo.heap
+      .chainOf(object, undefined)
+      .slice(1)
+      .map(({ node }) => node)
+      .filter(ts.isClassLike);
+  }
+
+  fieldValues(name: string): Values {
+    return [...this.#instances].flatMap((instance) => [...(instance.cells.get(name)?.values ?? [])]);
+  }
+
+  #state: ReadonlySet<HeapObject> | undefined;
+
+  /** The objects that the fields may hold. */
+  get state(): ReadonlySet<HeapObject> {
+    return (this.#state ??= reachableFrom(this.#instances));
+  }
+
+  /** Tests whether some objects hold no code, and no instance of a class that is not listed. */
+  holdsOnlyData(objects: Values, classes: readonly ts.Node[]): boolean {
+    const isData = (object: HeapObject): boolean => {
+      if (object.kind === "function" || object.kind === "handle" || object.kind === "sink") return false;
+      const prototypes = object.kind === "object" ? [...(object.cells.get(PROTOTYPE)?.values ?? [])] : [];
+      return prototypes.every(({ node }) => classes.includes(node));
+    };
+    return [...reachableFrom(objects)].every(isData);
+  }
+
+  /** The values that an expression may have during a call. */
+  valuesOf(node: ts.Node): Values {
+    return [...(this.pointsTo.heap.values.get(node) ?? [])];
+  }
+
+  effects(kind: EffectKind, ...phases: readonly Phase[]): readonly Effect[] {
+    return phases.flatMap((phase) => this.#effects.get(`${kind} ${phase}`) ?? []);
+  }
+
+  /** Lists some code and all that it may run during a call, which includes the implicit calls. */
+  codeRunBy(root: ts.Node): readonly ts.Node[] {
+    const { callees } = this.pointsTo.heap;
+    const reached = new Set([root, this.service.node.getSourceFile().endOfFileToken]);
+    for (const code of reached)
+      for (const node of nodesIn(code)) for (const callee of callees.get(node) ?? []) reached.add(callee);
+    return [...reached];
+  }
+
+  effectsOf(root: ts.Node): readonly Effect[] {
+    const { effects } = this.pointsTo.heap;
+    const all = this.codeRunBy(root).flatMap((code) => nodesIn(code).flatMap((node) => effects.get(node) ?? []));
+    return all.filter(({ phase }) => phase === "call");
+  }
+
+  /** Lists the places at which calls may change a property of the objects that a node creates. */
+  writesTo(creator: ts.Node, property: string): readonly ts.Node[] {
+    return this.effects("write", "call")
+      .filter(({ name = property, objects }) => name === property && [...objects].some(({ node }) => node === creator))
+      .map(({ node }) => node);
+  }
+}

@@ -1,0 +1,197 @@
+/** Recognises the methods and timers that treat each entry of a field by itself, so that each thread can do its share. */
+import { ts } from "ts-morph";
+import { isAccess } from "../../desugar/nodes.ts";
+import { isAssigned, unwrapped } from "../../syntax/references.ts";
+import { nodesIn } from "../../syntax/walk.ts";
+import { accessedName } from "../pointsTo/evaluate.ts";
+import { reachableFrom, type Effect } from "../pointsTo/heap.ts";
+import { ownerOf } from "../pointsTo/variables.ts";
+import type { Code } from "../serviceClass.ts";
+import { printKey, type Iteration, type TermSearch } from "./terms.ts";
+import { encloses, type Scope } from "./uses.ts";
+
+const statementsOf = ({ body }: Code): readonly ts.Node[] => (ts.isBlock(body) ? body.statements : [body]);
+
+export class Spanning {
+  constructor(private readonly terms: TermSearch) {}
+
+  /** Tests whether running a function on each thread does what running it once on all entries would. */
+  isEach(code: Code, scope: Scope, depth = 0): boolean {
+    if (depth > 8 || code.asteriskToken !== undefined || !code.parameters.every((one) => this.#isInert(one, scope)))
+      return false;
+    return statementsOf(code).every((statement) => this.#isEachStatement(statement, scope, depth));
+  }
+
+  #isEachStatement(node: ts.Node, scope: Scope, depth: number): boolean {
+    const { terms } = this;
+    const { search } = terms;
+    const next = (inner: ts.Node | undefined): boolean =>
+      inner === undefined || this.#isEachStatement(inner, scope, depth);
+    if (ts.isBlock(node)) return node.statements.every(next);
+    if (ts.isIfStatement(node))
+      return this.#isInert(node.expression, scope) && next(node.thenStatement) && next(node.elseStatement);
+    if (ts.isReturnStatement(node)) return node.expression === undefined;
+    if (ts.isExpressionStatement(node) || ts.isVoidExpression(node)) return next(node.expression);
+    if (ts.isForOfStatement(node) || ts.isForInStatement(node)) {
+      const iteration = terms.iterationOf(node.expression, scope, ts.isForInStatement(node) ? "key" : undefined);
+      if (iteration !== undefined) return this.#isIndependent(node, iteration, scope);
+    }
+    if (ts.isCallExpression(node)) {
+      const callee = unwrapped(node.expression);
+      const field = isAccess(callee) ? search.fieldOf(callee.expression, scope) : undefined;
+      if (isAccess(callee) && field !== undefined && accessedName(callee) === "clear") return true;
+      const iteration =
+        isAccess(callee) && accessedName(callee) === "forEach" && terms.iterationOf(callee.expression, scope);
+      const [visit] = node.arguments;
+      // The callback of an array also gets the position, which a thread does not know.
+      const isBlind = visit && ts.isArrowFunction(visit) && visit.parameters.length < (field === undefined ? 2 : 3);
+      if (iteration) return isBlind === true && this.#isIndependent(node, iteration, scope);
+      const code = search.calleeOf(node);
+      const inner = code && scope.entered.get(node);
+      if (code && inner)
+        return node.arguments.every((one) => this.#isInert(one, scope)) && this.isEach(code, inner, depth + 1);
+    }
+    return this.#isInert(node, scope);
+  }
+
+  /** Tests for code that may run once on each thread, because it has no effect and the same result on all. */
+  #isInert(node: ts.Node, scope: Scope): boolean {
+    const { search } = this.terms;
+    const { facts } = search;
+    const isHarmless = (effect: Effect): boolean =>
+      effect.kind === "write"
+        ? !this.changesState(effect)
+        : ["name", "capture", "clock", "throw", "test"].includes(effect.kind);
+    const returns = nodesIn(node, (inner) => !ts.isFunctionLike(inner)).some(ts.isReturnStatement);
+    return (
+      !returns &&
+      search.usesIn(node, scope).every(({ kind }) => kind === "alias") &&
+      facts.effectsOf(node).every(isHarmless)
+    );
+  }
+
+  changesState({ kind, objects }: Effect): boolean {
+    const { state } = this.terms.search.facts;
+    return (
+      kind === "assign" ||
+      (kind === "write" && [...objects].some((object) => state.has(object) || object.kind === "foreign"))
+    );
+  }
+
+  /**
+   * Tests whether the rounds of a loop cannot affect each other: each uses only the key of its entry, none ends the loop,
+   * and none changes a variable or an object from outside.
+   *
+   * @param output An array to which the rounds may only append.
+   */
+  #isIndependent(loop: ts.Node, iteration: Iteration, scope: Scope, output?: ts.Node): boolean {
+    const { terms } = this;
+    const { search } = terms;
+    const { facts } = search;
+    const own = printKey([{ kind: "visited", loop: iteration.loop }]);
+    const uses = search.usesIn(loop, scope).filter(({ node, kind }) => node !== iteration.loop && kind !== "alias");
+    if (!uses.every((use) => use.kind === "key" && printKey(terms.termsOf(use.key, use.scope)) === own)) return false;
+    // An entry that is stored during the loop would be visited again, and would take its place in the order from the thread.
+    if (uses.some((use) => use.kind === "key" && use.stored !== undefined && use.field !== iteration.field))
+      return false;
+    const direct = nodesIn(loop, (node) => !ts.isFunctionLike(node));
+    const leaves = (node: ts.Node): boolean => {
+      if (ts.isBreakOrContinueStatement(node) && node.label !== undefined) return true;
+      const isTarget = (outer: ts.Node): boolean =>
+        ts.isIterationStatement(outer, false) || ts.isSwitchStatement(outer);
+      return ts.isReturnStatement(node) || (ts.isBreakStatement(node) && ts.findAncestor(node, isTarget) === loop);
+    };
+    const effects = facts.effectsOf(loop);
+    if (direct.some(leaves) || direct.some(ts.isAwaitExpression) || effects.some(({ kind }) => kind === "throw"))
+      return false;
+    const written = new Set(facts.effects("write", "call").flatMap(({ objects }) => [...objects]));
+    return nodesIn(loop)
+      .filter(ts.isIdentifier)
+      .every((name) => {
+        const isProperty = ts.isPropertyAccessExpression(name.parent) && name.parent.name === name;
+        const declaration = isProperty ? undefined : search.declarationOf(name);
+        if (declaration === undefined || encloses(loop, declaration) || ts.isSourceFile(ownerOf(declaration)))
+          return true;
+        if (declaration === output) return isAppending(name);
+        if (search.fieldOf(name, scope) !== undefined) return true;
+        const isMutable = [...reachableFrom(facts.valuesOf(name))].some(
+          (object) => written.has(object) || object.kind === "function",
+        );
+        return !isAssigned(name) && !isMutable;
+      });
+  }
+
+  /** Returns the field to whose entries the elements of a method's result belong. The method must change nothing. */
+  concatenatedField(code: Code, scope: Scope, depth = 0): string | undefined {
+    const { terms } = this;
+    const statements = statementsOf(code);
+    const last = statements.at(-1);
+    const result =
+      last && (ts.isReturnStatement(last) ? last.expression : ts.isBlock(code.body) ? undefined : code.body);
+    if (result === undefined || depth > 8 || !code.parameters.every((one) => this.#isInert(one, scope)))
+      return undefined;
+    const output = terms.search.declarationOf(unwrapped(result));
+    const loop = statements.at(-2);
+    const value = output && ts.isVariableDeclaration(output) && output.initializer && unwrapped(output.initializer);
+    if (
+      value &&
+      ts.isArrayLiteralExpression(value) &&
+      value.elements.length === 0 &&
+      loop &&
+      ts.isForOfStatement(loop)
+    ) {
+      const before = statements.slice(0, -2);
+      const isFilled = before.some((one) =>
+        nodesIn(one).some((node) => node.parent !== output && terms.search.declarationOf(node) === output),
+      );
+      const iteration = terms.iterationOf(loop.expression, scope);
+      const isSimple = !isFilled && encloses(code, value) && before.every((one) => this.#isInert(one, scope));
+      return isSimple && iteration && this.#isIndependent(loop, iteration, scope, output) ? iteration.field : undefined;
+    }
+    if (!statements.slice(0, -1).every((one) => this.#isInert(one, scope))) return undefined;
+    const node = unwrapped(result);
+    const [helper, inner] = ts.isCallExpression(node) ? [terms.search.calleeOf(node), scope.entered.get(node)] : [];
+    if (helper && inner && ts.isCallExpression(node))
+      return node.arguments.every((one) => this.#isInert(one, scope))
+        ? this.concatenatedField(helper, inner, depth + 1)
+        : undefined;
+    const iteration = this.#pipelineOf(node, scope);
+    return iteration && this.#isIndependent(node, iteration, scope) ? iteration.field : undefined;
+  }
+
+  /** Recognises a chain of steps that map each element to some elements, without knowing its position. */
+  #pipelineOf(written: ts.Expression, scope: Scope): Iteration | undefined {
+    const node = unwrapped(written);
+    const isElementwise = (callback: ts.Node | undefined): boolean =>
+      callback !== undefined &&
+      ts.isArrowFunction(callback) &&
+      callback.parameters.length < 2 &&
+      !callback.parameters[0]?.dotDotDotToken;
+    if (ts.isArrayLiteralExpression(node)) {
+      const [only, other] = node.elements;
+      return only && other === undefined && ts.isSpreadElement(only)
+        ? this.#pipelineOf(only.expression, scope)
+        : undefined;
+    }
+    const callee = ts.isCallExpression(node) ? unwrapped(node.expression) : undefined;
+    if (callee === undefined || !isAccess(callee) || !ts.isCallExpression(node))
+      return this.terms.iterationOf(node, scope);
+    const [name = "", [first, second]] = [accessedName(callee), node.arguments];
+    if (this.terms.search.facts.libraryNameOf(callee) === "Array.from")
+      return first && (second === undefined || isElementwise(second)) ? this.#pipelineOf(first, scope) : undefined;
+    if (name === "toArray") return this.#pipelineOf(callee.expression, scope);
+    if (/^(?:map|filter|flatMap)$/.test(name))
+      return isElementwise(first) ? this.#pipelineOf(callee.expression, scope) : undefined;
+    return this.terms.iterationOf(node, scope);
+  }
+}
+
+function isAppending({ parent }: ts.Node): boolean {
+  const call = parent.parent;
+  return (
+    ts.isPropertyAccessExpression(parent) &&
+    parent.name.text === "push" &&
+    ts.isCallExpression(call) &&
+    ts.isExpressionStatement(call.parent)
+  );
+}

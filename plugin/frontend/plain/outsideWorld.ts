@@ -1,0 +1,104 @@
+/** Checks what the service does to the world outside its state: code that is not read, handles, events and sinks. */
+import { ts } from "ts-morph";
+import { distinctBy } from "../../model/lists.ts";
+import { isAccess } from "../desugar/nodes.ts";
+import { isErrorType } from "../syntax/plainData.ts";
+import { isCallableType, isScalar } from "../types/typeKinds.ts";
+import type { Facts } from "./facts.ts";
+import { encloses } from "./keys/uses.ts";
+import type { Problems } from "./problems.ts";
+import type { Unread } from "./sharedState.ts";
+import type { Signatures } from "./signatures.ts";
+import type { TopLevels } from "./topLevel.ts";
+
+/** Lists the uses of packages, of native I/O and of whatever else has no model. */
+export function foreignUses(facts: Facts, { forwarded }: TopLevels): readonly Unread[] {
+  const { checker } = facts.service.open;
+  /** Creating an error, testing a class and reading an enum or a literal constant reach no state. */
+  const isHarmless = (node: ts.Node): boolean => {
+    const { parent } = node;
+    if (isAccess(parent) && parent.expression === node && ts.isIdentifier(node) && isHarmless(parent)) return true;
+    if (
+      ts.isBinaryExpression(parent) &&
+      parent.right === node &&
+      parent.operatorToken.kind === ts.SyntaxKind.InstanceOfKeyword
+    )
+      return true;
+    const creation = ts.isNewExpression(parent) && parent.expression === node ? parent : node;
+    if (ts.isNewExpression(creation)) return isErrorType(checker, checker.getTypeAtLocation(creation));
+    if (ts.isCallExpression(node)) {
+      const owner =
+        node.expression.kind === ts.SyntaxKind.SuperKeyword ? ts.findAncestor(node, ts.isClassLike) : undefined;
+      return owner !== undefined && isErrorType(checker, checker.getTypeAtLocation(owner));
+    }
+    const type = checker.getTypeAtLocation(node);
+    return isScalar(type) && type.isLiteral();
+  };
+  const uses = facts
+    .effects("foreign", "construct", "call")
+    .filter(({ node }) => !forwarded.has(node) && !isHarmless(node));
+  return uses.map(({ node, name = "" }) => ({ what: name.includes(" ") ? name : `\`${name}\``, node }));
+}
+
+/** Lists what `isolated` covers, or reports it if the service makes no such promise. */
+export function checkPromise(facts: Facts, unread: readonly Unread[], problems: Problems): readonly string[] {
+  const { options, role } = facts.service;
+  const all = distinctBy(unread, ({ what }) => what);
+  const [field] = facts.keyed.keys();
+  if (!options.has("isolated"))
+    for (const { what, node } of all)
+      problems.report(what, "RVN315", `\`${role.name}\` uses ${what}, which Riven does not follow`, node, {
+        label: "through this, one key could affect another",
+        help: `wrap a function of its arguments in \`pure\`, or a logger in \`sink\`; or pass the object as an argument, so that it stays with the application. If no key affects another through it, and the application affects none, promise that with \`isolated: [${field === undefined ? "" : `"${field}"`}]\`.`,
+      });
+  return all.map(({ what }) => what);
+}
+
+export function checkEffects(facts: Facts, signatures: Signatures, isWhole: boolean, problems: Problems): void {
+  const { open, classes, role } = facts.service;
+  const { checker } = open;
+  const operandsOf = (node: ts.Node): readonly ts.Expression[] => (ts.isCallExpression(node) ? node.arguments : []);
+  for (const { node } of facts.effects("send", "call"))
+    for (const operand of operandsOf(node))
+      signatures.checkCopy(checker.getTypeAtLocation(operand), "this argument", operand);
+  for (const { node, objects } of facts.effects("sink", "call"))
+    for (const operand of objects.size > 0 ? operandsOf(node) : [])
+      if (isCallableType(checker.getTypeAtLocation(operand)))
+        problems.report(operand, "RVN193", "a sink cannot take a callback", operand, {
+          label: "the sink could call this at any time",
+          help: "pass data.",
+        });
+  for (const { node, objects } of facts.effects("test", "call"))
+    if (
+      [...objects].some(
+        ({ node: made }) =>
+          ts.isClassDeclaration(made) &&
+          !signatures.classes.has(made) &&
+          !isErrorType(checker, checker.getTypeAtLocation(made)),
+      )
+    )
+      problems.report(node, "RVN121", "`instanceof` tests the copy of an argument", node, {
+        label: "a copy has no class",
+        help: "test a property instead.",
+      });
+  for (const decorator of facts.pointsTo.decorators)
+    if (classes.some((one) => encloses(one, decorator)))
+      problems.report(decorator, "RVN315", `\`${role.name}\` has a decorator that Riven does not follow`, decorator, {
+        label: "this may keep state, and receives the service",
+        help: "call the code of the decorator in the method.",
+      });
+  if (isWhole) return;
+  const sinks = facts
+    .effects("sink", "construct")
+    .filter(({ objects }) => [...objects].some(({ phase, name }) => phase === "load" && name === "sink"));
+  for (const { node } of [...facts.effects("send", "construct"), ...sinks])
+    problems.report(node, "RVN196", "each thread would make this call of the constructor", node, {
+      label: "every thread constructs an instance",
+      help: "make the call in a method, or in the application.",
+    });
+  for (const { node } of [...facts.effects("draw", "construct"), ...facts.effects("clock", "construct")])
+    problems.report(node, "RVN102", "the constructor would get another value on each thread", node, {
+      label: "every thread constructs an instance",
+      help: "compute the value in the application, and pass it in `args`.",
+    });
+}

@@ -1,0 +1,168 @@
+/**
+ * The facts of an inclusion-based points-to analysis. It is insensitive to the order of statements, and keeps one
+ * object for each allocation site and phase. The phase is what tells an object that all keys share from one that a call made.
+ */
+import type { ts } from "ts-morph";
+import { cached } from "../../../model/lookUp.ts";
+
+/** `pure` is the inside of a `pure` function. `outside` is code that runs after loading, but for no call of the service. */
+export type Phase = "load" | "construct" | "call" | "pure" | "outside";
+
+/**
+ * - `object`: a literal, a prototype or an instance. `builtin`: a collection or a timer, with its class as `name`.
+ * - `data`: a copy, or a result of the library, which stands for all of its own parts.
+ * - `library`: a member of the language or of Node that has a model. `foreign`: any value of code that is not read.
+ */
+export type Kind = "object" | "function" | "builtin" | "data" | "handle" | "sink" | "library" | "foreign";
+
+export interface HeapObject {
+  readonly kind: Kind;
+  readonly node: ts.Node;
+  readonly phase: Phase;
+  readonly cells: Map<string, Cell>;
+  /** The frames that have enumerated the cells. */
+  readonly readers: Set<Frame>;
+  readonly name?: string;
+  /** Present on a function or a class of the project, whose code is `node`. */
+  readonly scope?: Frame;
+  /** Present on a function that has a model. */
+  readonly model?: (call: Call) => Values;
+  /** Present on a namespace. Its argument is undefined for a computed name. */
+  readonly member?: (name: string | undefined, at: ts.Node) => Values;
+  /** The members of a class, which hide those of its base. */
+  readonly declared?: ReadonlySet<string>;
+}
+
+/** Primitives are left out. */
+export type Values = readonly HeapObject[];
+
+export interface Call {
+  readonly node: ts.Node;
+  readonly self: Values;
+  readonly operands: readonly Values[];
+  /** The arguments whose positions are unknown. */
+  readonly spread?: Values;
+}
+
+export interface Cell {
+  readonly values: Set<HeapObject>;
+  readonly readers: Set<Frame>;
+}
+
+/** All activations of a function, a field's initializer or a module, in one phase. */
+export interface Frame {
+  readonly node: ts.Node;
+  readonly phase: Phase;
+  readonly parent: Frame | undefined;
+  /** The variables by declaration, the arguments by position, and `this`, `spread` and `result`. */
+  readonly cells: Map<ts.Node | number | string, Cell>;
+  readonly objects: Map<ts.Node, Map<string, HeapObject>>;
+  readonly children: Map<ts.Node, Map<string, Frame>>;
+}
+
+/**
+ * - `write` changes `objects`, at the property `name` if that is known. `assign` changes an outer `variable`.
+ * - `name` reads a top-level `variable`, and `capture` one of a function that ran in an earlier phase.
+ * - `send` calls a handle or a port, or emits an event. `defer` hands the functions in `objects` over for later.
+ * - `foreign` uses code that is not read, which `name` describes. `test` applies `instanceof` to an argument's copy.
+ */
+export type EffectKind =
+  "write" | "assign" | "name" | "capture" | "send" | "sink" | "defer" | "foreign" | "draw" | "clock" | "throw" | "test";
+
+export interface Effect {
+  readonly kind: EffectKind;
+  readonly phase: Phase;
+  readonly node: ts.Node;
+  readonly name: string | undefined;
+  readonly variable: ts.Node | undefined;
+  readonly objects: Set<HeapObject>;
+}
+
+/** The cell for the elements of a collection, and for the properties with computed names. */
+export const ELEMENTS = "[]";
+/** These cells are no properties, so no enumeration yields them. */
+export const KEYS = " keys";
+export const PROTOTYPE = " prototype";
+export const HIDDEN = " ";
+
+export function union(...lists: readonly Values[]): Values {
+  const filled = lists.filter(({ length }) => length > 0);
+  return filled.length > 1 ? [...new Set(filled.flat())] : (filled[0] ?? []);
+}
+
+export function cellOf<Key>(owner: { readonly cells: Map<Key, Cell> }, key: Key): Cell {
+  return cached(owner.cells, key, () => ({ values: new Set(), readers: new Set() }));
+}
+
+export function createFrame(node: ts.Node, phase: Phase, parent: Frame | undefined): Frame {
+  return { node, phase, parent, cells: new Map(), objects: new Map(), children: new Map() };
+}
+
+/** Lists the objects that some objects hold at any depth, and those objects. Prototypes and closures are not entered. */
+export function reachableFrom(roots: Iterable<HeapObject>): ReadonlySet<HeapObject> {
+  const found = new Set(roots);
+  for (const object of found)
+    for (const [name, { values }] of object.cells) if (name !== PROTOTYPE) for (const value of values) found.add(value);
+  return found;
+}
+
+export class Heap {
+  /** The frames that are new, or that have read a cell which has grown since. */
+  readonly pending = new Set<Frame>();
+  readonly effects = new Map<ts.Node, Effect[]>();
+  /** For calls of the service, the code that each node may run and the values that each expression may have. */
+  readonly callees = new Map<ts.Node, Set<ts.Node>>();
+  readonly values = new Map<ts.Node, Set<HeapObject>>();
+
+  constructor(public frame: Frame) {}
+
+  get(cell: Cell): Values {
+    cell.readers.add(this.frame);
+    return [...cell.values];
+  }
+
+  add(cell: Cell, values: Values): boolean {
+    const { size } = cell.values;
+    for (const value of values) cell.values.add(value);
+    if (cell.values.size === size) return false;
+    for (const reader of cell.readers) this.pending.add(reader);
+    return true;
+  }
+
+  load(object: HeapObject, name: string): Values {
+    return this.get(cellOf(object, name));
+  }
+
+  store(object: HeapObject, name: string, values: Values): void {
+    if (values.length > 0 && this.add(cellOf(object, name), values))
+      for (const reader of object.readers) this.pending.add(reader);
+  }
+
+  /** Lists the own properties and elements of an object. */
+  entries(object: HeapObject): readonly (readonly [name: string, values: Values])[] {
+    object.readers.add(this.frame);
+    return [...object.cells].flatMap(([name, { values }]) => (name.startsWith(HIDDEN) ? [] : [[name, [...values]]]));
+  }
+
+  /** @param tag Tells apart the objects that one node makes. */
+  allocate(kind: Kind, node: ts.Node, details: Partial<HeapObject> = {}, tag = details.name ?? ""): HeapObject {
+    const { objects, phase } = this.frame;
+    const ofNode = cached(objects, node, () => new Map<string, HeapObject>());
+    return cached(ofNode, kind + tag, () => ({ kind, node, phase, cells: new Map(), readers: new Set(), ...details }));
+  }
+
+  /** Allocates a collection of the language. */
+  collect(node: ts.Node, name: string, elements: Values, tag = name): HeapObject {
+    const collection = this.allocate("builtin", node, { name }, tag);
+    this.store(collection, ELEMENTS, elements);
+    return collection;
+  }
+
+  record(kind: EffectKind, node: ts.Node, objects: Values = [], name?: string, variable?: ts.Node): void {
+    const { phase } = this.frame;
+    const known = cached(this.effects, node, () => []);
+    let effect = known.find((one) => one.kind === kind && one.phase === phase && one.name === name);
+    if (effect === undefined) known.push((effect = { kind, phase, node, name, variable, objects: new Set() }));
+    for (const object of objects) effect.objects.add(object);
+  }
+}

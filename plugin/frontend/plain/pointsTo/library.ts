@@ -1,0 +1,305 @@
+/** The globals and the modules of Node that the proof knows. Whatever is not listed here is foreign code. */
+import { ts } from "ts-morph";
+import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
+import { cached } from "../../../model/lookUp.ts";
+import { isScalar, membersOf } from "../../types/typeKinds.ts";
+import { ELEMENTS, KEYS, PROTOTYPE, union, type Call, type HeapObject, type Values } from "./heap.ts";
+import type { Operations } from "./operations.ts";
+
+type Model = (heap: Operations, call: Call, name: string) => Values;
+
+const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+
+/** These only lead to other names. A module's name ends in a colon. */
+const NAMESPACES = new Set(
+  words(`globalThis process performance Object Object.prototype Reflect Promise Array Map util: events: timers:
+    timers/promises: perf_hooks: riven:`),
+);
+
+/** The other names of the same things. */
+const SYNONYMS: readonly (readonly [RegExp, string])[] = [
+  [/^(?:globalThis|global)\.(?=.)|^(?:buffer|timers|perf_hooks):\.(?=.)|^url:\.(?=URL)|^util:\.(?=Text..coder)/, ""],
+  [/^(process|console):/, "$1"],
+  [/^crypto(?!:)|^crypto:\.webcrypto/, "crypto:"],
+  [/^events:\.EventEmitter$/, "events:"],
+  [/^global$/, "globalThis"],
+];
+
+/** These and their members compute new data from their arguments, which they neither keep nor change. */
+const COMPUTING = new Set([
+  ...words(`Math JSON Number String Boolean BigInt Symbol Date RegExp Intl TextEncoder TextDecoder URL URLSearchParams
+    NaN Infinity isNaN isFinite parseInt parseFloat atob btoa encodeURI decodeURI encodeURIComponent decodeURIComponent
+    structuredClone ArrayBuffer AbortController console performance.now process.hrtime process.platform process.version
+    Array.isArray Object.keys Object.is Object.hasOwn Object.isFrozen Object.getOwnPropertyNames Reflect.has Reflect.ownKeys
+    Object.prototype.hasOwnProperty Object.prototype.toString crypto: path: path/posix: assert: assert/strict: url: zlib:
+    querystring: string_decoder: buffer: util:.format util:.inspect util:.isDeepStrictEqual util:.types`),
+  ...["Buffer", "DataView", ...TYPED_ARRAYS],
+]);
+
+/** The members of those that keep something in the process. */
+const STATEFUL = /^(?:crypto:\.set|console\.(?:count|time|group)|URL\.\w+ObjectURL|RegExp\.(?!escape|prototype))/;
+const ERRORS = /^(?:(?:Aggregate|Eval|Range|Reference|Syntax|Type|URI)?Error|DOMException)(?:$|\.)/;
+const DRAWS = /^(?:Math\.random|crypto:.*(?:[rR]andom|generate).*)$/;
+const CLOCKS = /^(?:Date\.now|performance\.now|process\.hrtime.*)$/;
+const FILLS = /^(?:crypto:\.(?:getRandomValues|randomFill(?:Sync)?)|Error\.captureStackTrace)$/;
+const VIEWS = new Set(["Buffer.from", "DataView", ...TYPED_ARRAYS]);
+
+export const RANDOM_UUID = "crypto:.randomUUID";
+
+export function operand({ operands, spread = [] }: Call, index: number): Values {
+  return union(operands[index] ?? [], spread);
+}
+
+export function operandsFrom({ operands, spread = [] }: Call, index: number): Values {
+  return union(...operands.slice(index), spread);
+}
+
+/** Lists some values and all that they hold. */
+export function deeply(heap: Operations, values: Values, node: ts.Node): Values {
+  const found = new Set(values);
+  for (const value of found)
+    if (value.member === undefined) for (const part of heap.elements([value], node)) found.add(part);
+  return [...found];
+}
+
+function compute(heap: Operations, call: Call, name: string): Values {
+  const { node } = call;
+  const given = operandsFrom(call, 0);
+  const result = heap.allocate("data", node, { name });
+  if (DRAWS.test(name)) heap.record("draw", node, [], name);
+  if (CLOCKS.test(name) || (name === "Date" && call.operands.length === 0)) heap.record("clock", node);
+  if (name.startsWith("console.")) heap.record("sink", node);
+  if (name.startsWith("assert")) heap.record("throw", node);
+  if (FILLS.test(name)) heap.record("write", node, operand(call, 0), name.startsWith("Error") ? "stack" : undefined);
+  if (ERRORS.test(name)) heap.store(result, ELEMENTS, heap.elements(given, node));
+  const callbacks = given.filter(({ kind }) => kind === "function" || kind === "handle" || kind === "foreign");
+  if (callbacks.some(({ kind }) => kind !== "foreign") && !/^(?:console|Error)\./.test(name)) {
+    const spread = union([result], deeply(heap, given, node));
+    const inner = { node, self: spread, operands: [], spread };
+    const isLater = name.startsWith("crypto:") || name.startsWith("zlib:");
+    heap.store(result, ELEMENTS, isLater ? heap.defer(callbacks, inner) : heap.call(callbacks, inner));
+  }
+  const isView = VIEWS.has(name) && given.length > 0 && mayBeArrayBuffer(heap.checker, node);
+  return isView || FILLS.test(name) ? union([result], operand(call, 0)) : [result];
+}
+
+/** A typed array copies its first argument, unless that is an `ArrayBuffer`. */
+function mayBeArrayBuffer(checker: ts.TypeChecker, node: ts.Node): boolean {
+  const [first] = ts.isCallExpression(node) || ts.isNewExpression(node) ? (node.arguments ?? []) : [];
+  const isCopied = (type: ts.Type): boolean => isScalar(type) || type.getProperty("length") !== undefined;
+  return first === undefined || !membersOf(checker.getTypeAtLocation(first)).every(isCopied);
+}
+
+/** Copies the own properties of objects, as a spread does. */
+export function copyProperties(
+  heap: Operations,
+  sources: Values,
+  source: ts.Node,
+  put: (name: string, values: Values) => void,
+): void {
+  for (const object of sources) {
+    if (object.kind === "object" || object.kind === "builtin" || object.kind === "function") {
+      for (const [name, values] of heap.entries(object)) put(name, values);
+      put(ELEMENTS, heap.callGetters(object, source));
+      continue;
+    }
+    // Data stands for its primitives too, and only its type says that a shallow copy shares nothing.
+    for (const type of membersOf(heap.checker.getTypeAtLocation(source)).filter((member) => !isScalar(member))) {
+      const isRecord = (type.flags & ts.TypeFlags.StructuredType) !== 0 && !heap.checker.isArrayLikeType(type);
+      const indexed = heap.checker.getIndexInfosOfType(type).some((index) => !isScalar(index.type));
+      if (!isRecord || indexed) put(ELEMENTS, heap.elements([object], source));
+      for (const property of isRecord ? type.getProperties() : [])
+        if (!isScalar(heap.checker.getTypeOfSymbol(property)))
+          put(property.name, heap.read([object], property.name, source));
+    }
+  }
+}
+
+const collection: Model = (heap, call, name) => {
+  const items = heap.iterate(operand(call, 0), call.node);
+  if (!name.endsWith("Map")) return [heap.collect(call.node, "Set", items)];
+  const map = heap.collect(call.node, "Map", heap.read(items, "1", call.node));
+  heap.store(map, KEYS, heap.read(items, "0", call.node));
+  return [map];
+};
+
+const timer: Model = (heap, call, name) => {
+  const skipped = name === "setTimeout" || name === "setInterval" ? 2 : 1;
+  heap.defer(operand(call, 0), { ...call, self: [], operands: call.operands.slice(skipped) });
+  return [heap.collect(call.node, "Timeout", [])];
+};
+
+const group: Model = (heap, call, name) => {
+  const { node } = call;
+  const items = heap.iterate(operand(call, 0), node);
+  const groups = name === "Map.groupBy" ? heap.collect(node, "Map", []) : heap.allocate("object", node);
+  heap.store(groups, KEYS, heap.call(operand(call, 1), { node, self: [], operands: [items] }));
+  heap.store(groups, ELEMENTS, [heap.collect(node, "Array", items)]);
+  return [groups];
+};
+
+/** A promise stands for its value, beside an object for the promise itself. */
+export function promiseOf(heap: Operations, node: ts.Node, values: Values): Values {
+  return union([heap.collect(node, "Promise", [])], values);
+}
+
+function resolvers(heap: Operations, node: ts.Node): { resolve: Values; reject: Values; promise: Values } {
+  const box = heap.collect(node, "Promise", [], "resolved");
+  const settle = (name: string, keep: (values: Values) => void): Values => {
+    const model = (call: Call): Values => {
+      heap.record("write", call.node, [box]);
+      keep(operand(call, 0));
+      return [];
+    };
+    return [heap.allocate("function", node, { model }, name)];
+  };
+  return {
+    resolve: settle("resolve", (values) => heap.store(box, ELEMENTS, values)),
+    reject: settle("reject", (values) => heap.add(heap.thrown, values)),
+    promise: promiseOf(heap, node, heap.load(box, ELEMENTS)),
+  };
+}
+
+const MODELS: { readonly [names: string]: Model } = {
+  "Map WeakMap Set WeakSet": collection,
+  "setTimeout setInterval setImmediate queueMicrotask process.nextTick": timer,
+  "Object.groupBy Map.groupBy": group,
+  "clearTimeout clearInterval clearImmediate": (heap, call) => {
+    const timers = operand(call, 0).filter(({ name }) => name === "Timeout");
+    heap.record("write", call.node, timers);
+    return [];
+  },
+  "timers/promises:.setTimeout timers/promises:.setImmediate": (heap, call) => {
+    heap.record("defer", call.node);
+    return promiseOf(heap, call.node, operandsFrom(call, 0));
+  },
+  "events:": (heap, { node }) => [heap.collect(node, "events:", [])],
+  "Array Array.of": (heap, call) => [heap.collect(call.node, "Array", operandsFrom(call, 0))],
+  "Array.from": (heap, call) => {
+    const { node, operands } = call;
+    const items = heap.iterate(operand(call, 0), node);
+    const mapped = heap.call(operand(call, 1), { node, self: operand(call, 2), operands: [items] });
+    return [heap.collect(node, "Array", operands.length > 1 ? mapped : union(items, mapped))];
+  },
+  "Object.values": (heap, call) => [heap.collect(call.node, "Array", heap.elements(operand(call, 0), call.node))],
+  "Object.entries": (heap, call) => {
+    const pair = heap.pair(call.node, [], heap.elements(operand(call, 0), call.node));
+    return [heap.collect(call.node, "Array", [pair])];
+  },
+  "Object.fromEntries": (heap, call) => {
+    const record = heap.allocate("object", call.node);
+    heap.store(record, ELEMENTS, heap.read(heap.iterate(operand(call, 0), call.node), "1", call.node));
+    return [record];
+  },
+  "Object.assign": (heap, call) => {
+    const { node, operands, spread } = call;
+    const targets = operand(call, 0);
+    heap.write(targets, undefined, heap.elements(spread ?? [], node), node);
+    operands.slice(1).forEach((sources, index) => {
+      const source =
+        ts.isCallExpression(node) && operands.length === node.arguments.length && node.arguments[index + 1];
+      const put = (name: string, values: Values): void =>
+        heap.write(targets, name === ELEMENTS ? undefined : name, values, node);
+      if (source === false || source === undefined) put(ELEMENTS, heap.elements(sources, node));
+      else copyProperties(heap, sources, source, put);
+    });
+    return targets;
+  },
+  "Object.freeze Object.seal Object.preventExtensions riven:.inert": (_heap, call) => operand(call, 0),
+  "Object.create": (heap, call, name) => {
+    if (call.operands.length > 1) return heap.callForeign(name, call);
+    const object = heap.allocate("object", call.node);
+    heap.store(object, PROTOTYPE, operand(call, 0));
+    return [object];
+  },
+  "Object.getPrototypeOf": (heap, call) => operand(call, 0).flatMap((object) => heap.load(object, PROTOTYPE)),
+  "Object.setPrototypeOf": (heap, call) => {
+    heap.write(operand(call, 0), PROTOTYPE, operand(call, 1), call.node);
+    return operand(call, 0);
+  },
+  Promise: (heap, call) => {
+    const { resolve, reject, promise } = resolvers(heap, call.node);
+    heap.call(operand(call, 0), { node: call.node, self: [], operands: [resolve, reject] });
+    return promise;
+  },
+  "Promise.withResolvers": (heap, { node }) => {
+    const result = heap.allocate("object", node);
+    for (const [name, values] of Object.entries(resolvers(heap, node))) heap.store(result, name, values);
+    return [result];
+  },
+  "Promise.resolve": (heap, call) => promiseOf(heap, call.node, operand(call, 0)),
+  "Promise.reject": (heap, call) => {
+    heap.add(heap.thrown, operand(call, 0));
+    return promiseOf(heap, call.node, []);
+  },
+  "Promise.all": (heap, call) => [heap.collect(call.node, "Array", heap.iterate(operand(call, 0), call.node))],
+  "Promise.race Promise.any": (heap, call) => promiseOf(heap, call.node, heap.iterate(operand(call, 0), call.node)),
+  "Promise.allSettled": (heap, call) => {
+    const outcome = heap.allocate("object", call.node);
+    heap.store(outcome, "value", heap.iterate(operand(call, 0), call.node));
+    heap.store(outcome, "reason", heap.get(heap.thrown));
+    return [heap.collect(call.node, "Array", [outcome])];
+  },
+  "util:.promisify": (heap, call, name) =>
+    operand(call, 0).every(({ kind }) => kind === "library") ? operand(call, 0) : heap.callForeign(name, call),
+  "riven:.port": (heap, { node }) => [heap.allocate("handle", node, { name: "port" })],
+  "riven:.sink": (heap, { node }) => [heap.allocate("sink", node, { name: "sink" })],
+  "@nestjs/common:.Logger": (heap, { node }) => [heap.allocate("sink", node, { name: "Logger" })],
+  "riven:.pure riven:.injective": (heap, call) => {
+    const wrapper: HeapObject = heap.allocate("function", call.node, {
+      name: "pure",
+      model: (inner) => heap.call(heap.load(wrapper, KEYS), inner, "pure"),
+    });
+    heap.store(wrapper, KEYS, operand(call, 0));
+    return [wrapper];
+  },
+};
+
+const MODEL_BY_NAME = new Map(
+  Object.entries(MODELS).flatMap(([names, model]) => words(names).map((name) => [name, model] as const)),
+);
+
+function modelOf(name: string): Model | undefined {
+  const prefixes = name.split(".").map((_, index, parts) => parts.slice(0, index + 1).join("."));
+  // A method that is taken from a prototype may be applied to anything.
+  const isBorrowed = /\.prototype\./.test(name) && !name.startsWith("Object.");
+  const computes = (ERRORS.test(name) || prefixes.some((prefix) => COMPUTING.has(prefix))) && !isBorrowed;
+  return MODEL_BY_NAME.get(name) ?? (computes && !STATEFUL.test(name) ? compute : undefined);
+}
+
+/** The number of properties after which a name is cut off, so that a loop cannot lengthen it for ever. */
+const LONGEST_NAME = 5;
+
+export class Library {
+  readonly #objects = new Map<string, HeapObject>();
+
+  constructor(private readonly heap: Operations) {}
+
+  /** Returns what a global, or a module with a colon, or a path in one stands for. A foreign name is recorded as a use. */
+  lookUp(written: string, at: ts.Node): Values {
+    const name = SYNONYMS.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), written);
+    const object = cached(this.#objects, name, () => this.#create(name, at));
+    if (object.kind === "foreign") this.heap.record("foreign", at, [object], object.name);
+    return [object];
+  }
+
+  #create(name: string, node: ts.Node): HeapObject {
+    const base = { node, phase: "load", cells: new Map(), readers: new Set<never>() } as const;
+    const model = modelOf(name);
+    const isNest = name === "@nestjs/common:";
+    if (model === undefined && !NAMESPACES.has(name) && !isNest)
+      return { ...base, kind: "foreign", name: name.includes(":") ? name.slice(0, name.indexOf(":")) : name };
+    const self: HeapObject = {
+      ...base,
+      kind: "library",
+      name,
+      model: (call) => (model === undefined ? this.heap.callForeign(name, call) : model(this.heap, call, name)),
+      member: (member, at) => {
+        const isPlain = member === undefined ? model === compute : name.split(".").length >= LONGEST_NAME;
+        if (isPlain || (member === "default" && name.endsWith(":"))) return [self];
+        return this.lookUp(`${name}.${member ?? "[…]"}`, at);
+      },
+    };
+    return self;
+  }
+}

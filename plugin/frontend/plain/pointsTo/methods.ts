@@ -1,0 +1,220 @@
+/** Calls of methods, with the models of those of the built-in classes. A method that is not listed changes its receiver. */
+import { ts } from "ts-morph";
+import { isOfStandardLibrary } from "../../syntax/isOfStandardLibrary.ts";
+import { unwrapped } from "../../syntax/references.ts";
+import { ELEMENTS, HIDDEN, KEYS, union, type Call, type HeapObject, type Values } from "./heap.ts";
+import { deeply, operand, operandsFrom, promiseOf } from "./library.ts";
+import type { Operations } from "./operations.ts";
+
+const oneOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
+
+/** These return a primitive or new data, and change nothing. */
+const OBSERVERS = new Set([
+  ...[String, Number, BigInt, Object].flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype)),
+  ...oneOf(`has join some every findIndex findLastIndex forEach isSubsetOf isSupersetOf isDisjointFrom equals compare
+    format formatToParts select segment resolvedOptions encode hasRef listenerCount eventNames export throwIfAborted`),
+]);
+const OBSERVER_PATTERN = /^(?:get(?!OrInsert)[A-Z]|read[A-Z]|to[A-Z])/;
+const SELECTORS = oneOf("get at find findLast pop shift getOrInsert getOrInsertComputed");
+const COPIERS = oneOf(`slice filter concat toSorted toReversed toSpliced with toArray take drop splice flat map flatMap
+  union intersection difference symmetricDifference values keys entries`);
+const CHANGING = oneOf("pop shift splice getOrInsert getOrInsertComputed");
+/** These take no callback, so a function among their arguments is only stored or compared. */
+const STORING =
+  oneOf(`push unshift add set fill splice toSpliced with concat getOrInsert has get delete includes indexOf
+  lastIndexOf off removeListener removeAllListeners`);
+const LISTENING = oneOf("on once addListener prependListener prependOnceListener addEventListener");
+const CONTINUING = oneOf("then catch finally");
+/** The methods of strings that return an object or take a callback. A string is no value of the analysis. */
+const OF_STRINGS = oneOf("split match matchAll replace replaceAll");
+const LISTENERS = `${HIDDEN}listeners`;
+
+/** The name of a regular expression that has `lastIndex` as its state. */
+export const STICKY = "RegExp with state";
+/** The cell that marks the instance of the service, whose events go to the application. */
+export const SERVICE = `${HIDDEN}service`;
+
+/** @param name Undefined if it is computed. */
+export function callMethod(heap: Operations, name: string | undefined, callee: ts.Node, call: Call): Values {
+  const { node } = call;
+  const results: Values[] = [];
+  const builtins: HeapObject[] = [];
+  for (const receiver of call.self) {
+    const own = { ...call, self: [receiver] };
+    const isFunction = receiver.kind === "function" || receiver.kind === "library";
+    if (name === "call" || name === "apply" || name === "bind") {
+      if (isFunction || (receiver.kind === "handle" && receiver.name === "function")) {
+        results.push(callIndirectly(heap, receiver, name, call));
+        continue;
+      }
+    }
+    const isSummary = receiver.kind === "data" || receiver.kind === "foreign";
+    const origin = isSummary ? originOf(heap.checker, callee) : undefined;
+    const isBuiltin = isSummary
+      ? origin === "language" || (receiver.kind === "data" && origin !== "project")
+      : heap.builtinClassOf(receiver, name) !== undefined;
+    if (isBuiltin) builtins.push(receiver);
+    const isOfPromise = CONTINUING.has(name ?? "") && receiver.kind !== "object";
+    if (!isOfPromise && !(isBuiltin && receiver.kind === "foreign"))
+      results.push(heap.call(heap.read([receiver], name, callee), own));
+  }
+  if (name !== undefined && CONTINUING.has(name)) {
+    const settled = union(name === "then" ? call.self : [], heap.get(heap.thrown));
+    const returned = heap.defer(operandsFrom(call, 0), { node, self: [], operands: [settled] });
+    results.push(promiseOf(heap, node, union(returned, name === "then" && call.operands.length > 0 ? [] : call.self)));
+  } else if (builtins.length > 0 || OF_STRINGS.has(name ?? "")) {
+    results.push(callBuiltin(heap, name ?? "", callee, { ...call, self: builtins }));
+  }
+  return union(...results);
+}
+
+/** Says who declares a method. That matters for a value of which the analysis knows nothing else. */
+function originOf(checker: ts.TypeChecker, callee: ts.Node): "language" | "node" | "project" | undefined {
+  const declaration = checker.getSymbolAtLocation(callee)?.declarations?.[0];
+  if (declaration === undefined) return undefined;
+  const { isDeclarationFile, fileName } = declaration.getSourceFile();
+  if (!isDeclarationFile) return "project";
+  if (!isOfStandardLibrary(declaration)) return undefined;
+  return /\/lib\.(?:es|decorators)[\w.]*\.d\.ts$|\/buffer(?:\.buffer)?\.d\.ts$/.test(fileName) ? "language" : "node";
+}
+
+function callIndirectly(heap: Operations, target: HeapObject, name: string, call: Call): Values {
+  const { node } = call;
+  const self = operand(call, 0);
+  if (name === "call") return heap.call([target], { ...call, self, operands: call.operands.slice(1) });
+  if (name === "apply")
+    return heap.call([target], { node, self, operands: [], spread: heap.iterate(operand(call, 1), node) });
+  const count = call.operands.length - 1;
+  const bound: HeapObject = heap.allocate("function", node, {
+    name: "bound",
+    model: (inner) => {
+      const leading = Array.from({ length: count }, (_, index) => heap.load(bound, HIDDEN + String(index + 1)));
+      const spread = union(inner.spread ?? [], heap.load(bound, `${HIDDEN}spread`));
+      const all = { ...inner, self: heap.load(bound, `${HIDDEN}0`), operands: [...leading, ...inner.operands], spread };
+      return heap.call(heap.load(bound, KEYS), all);
+    },
+  });
+  heap.store(bound, KEYS, [target]);
+  heap.store(bound, `${HIDDEN}spread`, call.spread ?? []);
+  call.operands.forEach((values, index) => heap.store(bound, HIDDEN + String(index), values));
+  return [bound];
+}
+
+export function callBuiltin(heap: Operations, name: string, callee: ts.Node, call: Call): Values {
+  const { node, self } = call;
+  if (name === "emit") return emit(heap, call);
+  if (LISTENING.has(name)) {
+    heap.record("write", node, self, LISTENERS);
+    for (const emitter of self) heap.store(emitter, LISTENERS, operand(call, 1));
+    // The library itself emits the events of a stream or a signal.
+    if (self.some(({ kind }) => kind === "data")) heap.defer(operand(call, 1), { node, self, operands: [self] });
+    return self;
+  }
+  const given = operandsFrom(call, 0);
+  const data = heap.allocate("data", node, { name: "result" });
+  const elements = union(
+    ...self.map((one) => (one.kind === "object" ? heap.load(one, ELEMENTS) : heap.elements([one], node))),
+  );
+  const keys = union(...self.map((one) => (heap.builtinClassOf(one) === "Map" ? heap.load(one, KEYS) : elements)));
+  const isReducing = name === "reduce" || name === "reduceRight";
+  const returned = STORING.has(name) ? [] : callBack(heap, name, call, elements, keys);
+  const iterators = self.filter((one) => one.name === "Iterator");
+
+  const isObserver = OBSERVERS.has(name) || OBSERVER_PATTERN.test(name) || isReducing || name === "subarray";
+  const isMatching = name === "test" || name === "exec";
+  const isReading = (isObserver || isMatching || SELECTORS.has(name) || COPIERS.has(name)) && !CHANGING.has(name);
+  const isStateless = (name === "decode" && call.operands.length < 2) || name === "copy" || name === "encodeInto";
+  if (isReading || isStateless) {
+    const matchers = isMatching ? self.filter((one) => one.name === STICKY || mayBeSticky(one)) : [];
+    const targets = name === "copy" ? operand(call, 0) : name === "encodeInto" ? operand(call, 1) : [];
+    const changed = union(iterators, matchers, targets);
+    if (changed.length > 0) heap.record("write", node, changed, ELEMENTS);
+  } else {
+    heap.record("write", node, self, ELEMENTS);
+    const isKeyed = name === "set" || name.startsWith("getOrInsert");
+    const isRemoving = name === "delete" || name === "sort" || name === "off" || name.startsWith("remove");
+    const stored = name === "getOrInsertComputed" ? returned : isRemoving ? [] : operandsFrom(call, isKeyed ? 1 : 0);
+    for (const one of self) {
+      // An element may move to any index.
+      heap.store(one, ELEMENTS, one.name === "Array" ? union(stored, heap.elements([one], node)) : stored);
+      if (isKeyed) heap.store(one, KEYS, operand(call, 0));
+    }
+  }
+
+  if (isReducing) return union(returned, operand(call, 1), call.operands.length < 2 ? elements : []);
+  if (SELECTORS.has(name)) return elements;
+  if (name === "subarray" || name === "valueOf") return self;
+  if (name === "next" || name === "return" || name === "throw") {
+    const step = heap.allocate("object", node);
+    heap.store(step, "value", union(elements, given));
+    return [step];
+  }
+  if (!COPIERS.has(name)) {
+    if (isReading || isStateless) return [data];
+    return /^(?:push|unshift|delete|clear)$/.test(name) ? [] : union(self, name === "digest" ? [data] : []);
+  }
+  const contents = (): Values => {
+    if (name === "keys") return keys;
+    if (name === "entries") return [heap.pair(node, keys, elements)];
+    if (name === "map") return returned;
+    if (name === "flatMap") return union(returned, heap.iterate(returned.filter(mayBeList), node));
+    if (name === "flat") return deeply(heap, elements, node);
+    const isJoining = !/^(?:slice|filter|toSorted|take|drop|splice)$/.test(name);
+    return isJoining ? union(elements, given, heap.iterate(given.filter(mayBeList), node)) : elements;
+  };
+  const isLazy = /^(?:values|keys|entries)$/.test(name) || (iterators.length > 0 && name !== "toArray");
+  const copy = heap.collect(node, isLazy ? "Iterator" : "Array", contents());
+  // The `slice` of a Buffer is a view.
+  const declaration = name === "slice" ? heap.checker.getSymbolAtLocation(callee)?.declarations?.[0] : undefined;
+  return declaration?.getSourceFile().fileName.includes("/@types/node/") === true ? union([copy], self) : [copy];
+}
+
+function mayBeList({ kind }: HeapObject): boolean {
+  return kind === "builtin" || kind === "data";
+}
+
+/** Tests for `new RegExp(source, flags)`, unless the flags are written out and need no `lastIndex`. */
+function mayBeSticky({ name, node }: HeapObject): boolean {
+  if (name !== "RegExp" || !(ts.isNewExpression(node) || ts.isCallExpression(node))) return false;
+  const flags = node.arguments?.[1] && unwrapped(node.arguments[1]);
+  return flags !== undefined && (!ts.isStringLiteralLike(flags) || /[gy]/.test(flags.text));
+}
+
+/** Calls the callbacks of a method, and returns their results. */
+function callBack(heap: Operations, name: string, call: Call, elements: Values, keys: Values): Values {
+  const { node, self } = call;
+  const isSecond = name === "getOrInsertComputed" || name.startsWith("replace");
+  const isCallable = ({ kind }: HeapObject): boolean => kind === "function" || kind === "library" || kind === "handle";
+  const [first, argument] = [
+    operand(call, isSecond ? 1 : 0),
+    ts.isCallExpression(node) && node.arguments[isSecond ? 1 : 0],
+  ];
+  // A foreign value may be a constant string, so its type decides.
+  const isForeignFunction = ({ kind }: HeapObject): boolean =>
+    kind === "foreign" &&
+    (argument === false ||
+      argument === undefined ||
+      heap.checker.getTypeAtLocation(argument).getCallSignatures().length > 0);
+  const callbacks = first.filter((value) => isCallable(value) || isForeignFunction(value));
+  if (callbacks.length === 0) return [];
+  if (name === "reduce" || name === "reduceRight") {
+    const total = heap.collect(node, "Array", call.operands.length < 2 ? elements : operand(call, 1), "total");
+    const results = heap.call(callbacks, {
+      node,
+      self: [],
+      operands: [heap.load(total, ELEMENTS), elements, [], self],
+    });
+    heap.store(total, ELEMENTS, results);
+    return results;
+  }
+  const operands = isSecond ? [operand(call, 0)] : [elements, /ort(?:ed)?$/.test(name) ? elements : keys, self];
+  return heap.call(callbacks, { node, self: isSecond ? [] : operand(call, 1), operands });
+}
+
+function emit(heap: Operations, call: Call): Values {
+  for (const emitter of call.self) {
+    if (emitter.cells.has(SERVICE)) heap.record("send", call.node, [emitter]);
+    else heap.call(heap.load(emitter, LISTENERS), { ...call, self: [emitter], operands: call.operands.slice(1) });
+  }
+  return [];
+}

@@ -1,0 +1,103 @@
+/** Checks that no call changes what all keys share: the other fields, and the modules. */
+import { ts } from "ts-morph";
+import { isPlainData } from "../ahead/topLevelValues.ts";
+import { isAccess } from "../desugar/nodes.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import type { Facts } from "./facts.ts";
+import { reachableFrom, type HeapObject } from "./pointsTo/heap.ts";
+import { ownerOf } from "./pointsTo/variables.ts";
+import type { Problems } from "./problems.ts";
+import { isInstance, nameOfVariable, type TopLevels } from "./topLevel.ts";
+
+/** Finds the fields that are not keyed and may change, each with a place at which it does. */
+export function changedFields(facts: Facts): ReadonlyMap<string, ts.Node> {
+  const { checker } = facts.service.open;
+  const changed = new Map<string, ts.Node>();
+  const add = (name: string, node: ts.Node): void => void (changed.has(name) || changed.set(name, node));
+  const others = [...facts.service.members.keys()].filter((name) => !facts.keyed.has(name));
+  const held = others.map((name) => [name, reachableFrom(facts.fieldValues(name))] as const);
+  const keyed = new Set([...facts.keyed.values()].map(({ value }) => value));
+  const holderOf = (object: HeapObject): string | undefined => held.find(([, objects]) => objects.has(object))?.[0];
+  for (const { node, name = "this", objects } of facts.effects("write", "call"))
+    for (const object of objects) {
+      if (object.phase !== "construct" || keyed.has(object.node)) continue;
+      if (!facts.isService(object)) add(holderOf(object) ?? "constructor", node);
+      // The search for uses reports what happens to a keyed field, and to the base class.
+      else if (!facts.keyed.has(name) && isAccess(node)) add(name, node);
+    }
+  for (const { node, name, variable } of facts.effects("assign", "call"))
+    if (name === "construct" && variable !== undefined) add(nameOfVariable(variable), node);
+  // Any use of an object of a package may change it.
+  for (const [node, values] of facts.pointsTo.heap.values) {
+    const object = [...values].find(({ kind, phase }) => kind === "foreign" && phase === "construct");
+    if (object === undefined || changed.has(holderOf(object) ?? "constructor")) continue;
+    if (!isPlainData(checker, checker.getTypeAtLocation(node), new Set())) add(holderOf(object) ?? "constructor", node);
+  }
+  return changed;
+}
+
+export function reportChangedFields(changed: ReadonlyMap<string, ts.Node>, problems: Problems): void {
+  for (const [name, node] of changed)
+    problems.report(name, "RVN301", `all keys share \`${name}\`, which a call may change`, node, {
+      label: "each thread would change its own copy",
+      help: "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, emit an event, and keep it in the application.",
+    });
+}
+
+/** Something of a module that is safe only by the promise of `isolated`. */
+export interface Unread {
+  readonly what: string;
+  readonly node: ts.Node;
+}
+
+/** Reports the changes of modules, and returns the closures and instances whose state is not followed. */
+export function checkModules(facts: Facts, { variables, opaque }: TopLevels, problems: Problems): readonly Unread[] {
+  const { root } = facts.service.open;
+  const report = (name: string, node: ts.Node, declaration: ts.Node | undefined, isByCall: boolean): void =>
+    problems.report(declaration ?? name, "RVN108", `\`${name}\` may change after its module has loaded`, node, {
+      label: "each thread has its own copy of a module",
+      related: declaration
+        ? [
+            {
+              message: "all keys share this",
+              span: spanOf(ts.getNameOfDeclaration(declaration as ts.Declaration) ?? declaration, root),
+            },
+          ]
+        : [],
+      help: isByCall
+        ? "keep this state in the entry of each key, or change a copy."
+        : "pass the value to the service, as an argument.",
+    });
+  const captures = facts.effects("capture", "call", "construct").filter(({ name }) => name === "load");
+  const instances = [...opaque].flatMap(({ objects }) =>
+    [...objects].filter((one) => isInstance(one) || one.kind === "foreign"),
+  );
+  const hidden = reachableFrom([...instances, ...captures.flatMap(({ objects }) => [...objects])]);
+  const unread: Unread[] = [
+    ...[...opaque].map(({ name, mentions, declaration }) => ({
+      what: `the module's object \`${name}\``,
+      node: mentions[0]?.node ?? declaration,
+    })),
+    ...captures.map(({ node, variable = node }) => ({
+      what: `the module's closure over \`${nameOfVariable(variable)}\``,
+      node,
+    })),
+  ];
+  for (const phase of ["call", "construct", "outside"] as const) {
+    const isByCall = phase !== "outside";
+    for (const { node, name, variable = node } of facts.effects("assign", phase)) {
+      const isNamed = variables.some(({ declaration }) => declaration === variable);
+      if (name !== "load" || (!isByCall && !isNamed)) continue;
+      if (ts.isSourceFile(ownerOf(variable))) report(nameOfVariable(variable), node, variable, isByCall);
+      else unread.push({ what: `the module's closure over \`${nameOfVariable(variable)}\``, node });
+    }
+    for (const { node, objects } of facts.effects("write", phase))
+      for (const object of objects) {
+        if (object.phase !== "load" || hidden.has(object)) continue;
+        const holder = variables.find((variable) => variable.objects.has(object));
+        if (holder !== undefined) report(holder.name, node, holder.declaration, isByCall);
+        else if (isByCall) report(object.name ?? "an object", node, undefined, true);
+      }
+  }
+  return unread;
+}

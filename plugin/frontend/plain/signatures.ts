@@ -1,0 +1,159 @@
+/** Decides how the arguments, results and events of a service cross threads. */
+import { ts } from "ts-morph";
+import type { PlainParameter } from "../../../decorators/plainService.ts";
+import { isParameterName } from "../../../decorators/markers.ts";
+import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
+import { baseOf } from "../desugar/nodes.ts";
+import { classesOf } from "../read/classesOf.ts";
+import { valueExports } from "../syntax/declarationOf.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
+import { isErrorType } from "../syntax/plainData.ts";
+import { isPrivateName } from "../syntax/privateNames.ts";
+import { createTypeDescriber, named, type TypeDescriber } from "../types/describeType.ts";
+import { handleOf } from "../types/handleOf.ts";
+import { ancestry, isArrowMember, isBehaviour } from "../types/ownClasses.ts";
+import { isCallableType, isScalar } from "../types/typeKinds.ts";
+import type { Problems } from "./problems.ts";
+import type { ServiceClass } from "./serviceClass.ts";
+
+/** What a copy of a value needs. */
+export interface Copying {
+  /** A noun phrase for the part that no copy can have. */
+  readonly obstacle: string | undefined;
+  /** The immutable classes whose instances it may hold. */
+  readonly classes: readonly ts.ClassDeclaration[];
+}
+
+export interface Parameter {
+  readonly node: ts.ParameterDeclaration;
+  readonly type: ts.Type;
+  readonly described: PlainParameter;
+  readonly classes: readonly ts.ClassDeclaration[];
+}
+
+const CONTAINERS = /^(?:Readonly)?(?:Array|Map|Set)$/;
+const VALUES = new Set(["Date", "Buffer", ...TYPED_ARRAYS]);
+/** A generic type may unfold without end. */
+const MOST_TYPES = 5000;
+
+export class Signatures {
+  readonly describer: TypeDescriber;
+  /** The immutable classes that cross threads. */
+  readonly classes = new Set<ts.ClassDeclaration>();
+  readonly #known: readonly ts.ClassDeclaration[];
+
+  constructor(
+    private readonly service: ServiceClass,
+    private readonly problems: Problems,
+  ) {
+    const classes = classesOf(service.open);
+    this.#known = [...classes.values()];
+    this.describer = createTypeDescriber(service.open.checker, classes);
+  }
+
+  copying(root: ts.Type): Copying {
+    const { checker } = this.service.open;
+    const types = new Set([root]);
+    const classes: ts.ClassDeclaration[] = [];
+    const add = (parts: readonly ts.Type[]): void => parts.forEach((part) => types.add(part));
+    for (const type of types) {
+      if (types.size > MOST_TYPES) return { obstacle: "a type that is nested too deeply", classes };
+      if (type.flags & ts.TypeFlags.ESSymbolLike) return { obstacle: "a symbol", classes };
+      if (type.isUnion()) add(type.types);
+      else if (type.flags & ts.TypeFlags.Instantiable) add([checker.getBaseConstraintOfType(type) ?? type]);
+      if (type.isUnion() || (type.flags & ts.TypeFlags.StructuredType) === 0 || isScalar(type)) continue;
+      if (isCallableType(type)) return { obstacle: "a function", classes };
+      const symbol = type.getSymbol();
+      const libraryName = symbol?.declarations?.some(isOfStandardLibrary) === true ? symbol.name : "";
+      if (VALUES.has(libraryName) || isErrorType(checker, type)) continue;
+      if (CONTAINERS.test(libraryName) || checker.isTupleType(type)) {
+        add(checker.getTypeArguments(type as ts.TypeReference));
+        continue;
+      }
+      add(checker.getIndexInfosOfType(type).map((index) => index.type));
+      if (checker.isArrayLikeType(type)) continue;
+      const properties = type.getProperties();
+      if (properties.some((one) => isBehaviour(one) || isPrivateName(one))) {
+        const family = symbol === undefined ? [] : this.#familyOf(symbol);
+        if (family.length === 0 || !family.every((node) => this.#isImmutable(node)))
+          return { obstacle: `an object with methods, of the type \`${checker.typeToString(type)}\``, classes };
+        classes.push(...family);
+        add(family.map((node) => checker.getTypeAtLocation(node)));
+      }
+      add(properties.filter((one) => !isBehaviour(one)).map((one) => checker.getTypeOfSymbol(one)));
+    }
+    return { obstacle: undefined, classes: [...new Set(classes)] };
+  }
+
+  /** Lists a class of the project with its subclasses. */
+  #familyOf(symbol: ts.Symbol): readonly ts.ClassDeclaration[] {
+    const { checker } = this.service.open;
+    if (!this.#known.some((node) => node === symbol.valueDeclaration)) return [];
+    const extendsIt = (node: ts.ClassDeclaration): boolean =>
+      baseOf(node) !== undefined && ancestry(checker.getTypeAtLocation(node).symbol, checker).has(symbol);
+    return this.#known.filter((node) => node === symbol.valueDeclaration || extendsIt(node));
+  }
+
+  /** Tests whether a copy of the fields, with the prototype, is as good as the instance. */
+  #isImmutable(node: ts.ClassDeclaration): boolean {
+    const { checker } = this.service.open;
+    const type = checker.getTypeAtLocation(node);
+    const isFixed = (property: ts.Symbol): boolean => {
+      const declaration = property.valueDeclaration;
+      if (declaration === undefined || declaration.getSourceFile().isDeclarationFile) return false;
+      if (isPrivateName(property) || isArrowMember(property) || property.flags & ts.SymbolFlags.SetAccessor)
+        return false;
+      return isBehaviour(property) || (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
+    };
+    return valueExports(node.getSourceFile(), checker).has(type.symbol) && type.getProperties().every(isFixed);
+  }
+
+  /** Reports a value that cannot be copied, and returns whether it holds instances. */
+  checkCopy(type: ts.Type, what: string, node: ts.Node): boolean {
+    const { obstacle, classes } = this.copying(type);
+    for (const one of classes) this.classes.add(one);
+    if (obstacle !== undefined)
+      this.problems.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
+        label: `this is or holds ${obstacle}`,
+        help: "send plain data, or an instance of an exported class whose fields are all `readonly`.",
+      });
+    return classes.length > 0;
+  }
+
+  parametersOf(signature: ts.Signature | undefined): readonly Parameter[] {
+    const { checker } = this.service.open;
+    const symbols = signature?.parameters ?? [];
+    return symbols.flatMap((symbol, index): readonly Parameter[] => {
+      const node = symbol.valueDeclaration;
+      if (node === undefined || !ts.isParameter(node) || node.getSourceFile().isDeclarationFile) return [];
+      let name =
+        ts.isIdentifier(node.name) && isParameterName(symbol.name) ? symbol.name : `argument${String(index + 1)}`;
+      while (symbols.some((other) => other !== symbol && other.name === name)) name += "_";
+      const type = checker.getTypeOfSymbol(symbol);
+      return [{ node, type, ...this.#describe(name, type, node) }];
+    });
+  }
+
+  #describe(name: string, type: ts.Type, node: ts.ParameterDeclaration): Pick<Parameter, "described" | "classes"> {
+    const { checker } = this.service.open;
+    const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
+    const { obstacle, classes } = this.copying(type);
+    const handle = obstacle === undefined ? undefined : handleOf(type, checker);
+    if (handle !== undefined) {
+      const isOptional = mayBeOmitted || type.getNonNullableType() !== type;
+      return { described: { ...named(name, { kind: "number" }, isOptional), handle }, classes: [] };
+    }
+    const schema = this.describer.describe(type);
+    const isOpaque = JSON.stringify([schema, this.describer.definitions()]).includes('"kind":"opaque"');
+    if (obstacle !== undefined || isOpaque || node.dotDotDotToken !== undefined)
+      this.problems.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
+        label: obstacle === undefined ? "this type cannot be validated" : `this is or holds ${obstacle}`,
+        help: 'pass plain data. An object that must stay with the application is a whole argument, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
+      });
+    for (const one of classes) this.classes.add(one);
+    return {
+      described: { ...named(name, schema, mayBeOmitted), ...(classes.length > 0 && { holdsInstances: true }) },
+      classes,
+    };
+  }
+}

@@ -1,0 +1,244 @@
+/** Sorts the top-level variables that the service names into constants, sinks, and objects that need a promise. */
+import { posix } from "node:path";
+import { ts } from "ts-morph";
+import type { PlainSink, TopLevel } from "../../../decorators/plainService.ts";
+import { cached } from "../../model/lookUp.ts";
+import type { ModuleExport } from "../../model/plainVerdict.ts";
+import { isPlainData } from "../ahead/topLevelValues.ts";
+import { isStatic } from "../desugar/nodes.ts";
+import { valueExports } from "../syntax/declarationOf.ts";
+import { callOf, unwrapped } from "../syntax/references.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
+import { nodesIn } from "../syntax/walk.ts";
+import type { Facts } from "./facts.ts";
+import { isDropped } from "./keys/uses.ts";
+import { PROTOTYPE, reachableFrom, type Effect, type HeapObject } from "./pointsTo/heap.ts";
+import type { Problems } from "./problems.ts";
+import { codeOf } from "./serviceClass.ts";
+import type { Signatures } from "./signatures.ts";
+
+export interface Variable {
+  readonly declaration: ts.Node;
+  readonly name: string;
+  readonly mentions: readonly Effect[];
+  readonly values: readonly HeapObject[];
+  /** Its values, and all that they hold. */
+  readonly objects: ReadonlySet<HeapObject>;
+}
+
+/** The results of the library that the threads can neither compare nor need to. */
+const STATELESS = /^(?:RegExp|TextEncoder|TextDecoder|Intl\.|Symbol)/;
+/** Those that may hide a secret or a position. */
+const HIDING = /^(?:crypto:|zlib:|string_decoder:|AbortController|Iterator|Promise|Timeout|events:)/;
+
+export function nameOfVariable(declaration: ts.Node): string {
+  return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText() ?? "default";
+}
+
+export function exportOf(declaration: ts.Node, checker: ts.TypeChecker): ModuleExport | undefined {
+  const file = declaration.getSourceFile();
+  const name = [...valueExports(file, checker)].find(([symbol]) =>
+    symbol.declarations?.some((one) => one === declaration),
+  )?.[1];
+  return name === undefined ? undefined : { name, path: file.fileName };
+}
+
+/** Tests for an instance of a class of the project. */
+export function isInstance({ kind, cells, declared }: HeapObject): boolean {
+  return (
+    kind === "object" &&
+    declared === undefined &&
+    [...(cells.get(PROTOTYPE)?.values ?? [])].some(({ node }) => ts.isClassLike(node))
+  );
+}
+
+function isLiteral(written: ts.Expression | undefined): boolean {
+  const node = written && unwrapped(written);
+  if (node !== undefined && ts.isPrefixUnaryExpression(node)) return isLiteral(node.operand);
+  if (node !== undefined && ts.isBinaryExpression(node)) return isLiteral(node.left) && isLiteral(node.right);
+  const keywords = [ts.SyntaxKind.TrueKeyword, ts.SyntaxKind.FalseKeyword, ts.SyntaxKind.NullKeyword];
+  return node !== undefined && (ts.isLiteralExpression(node) || keywords.includes(node.kind));
+}
+
+export class TopLevels {
+  readonly variables: readonly Variable[];
+  readonly constants: TopLevel<ModuleExport>[] = [];
+  /** The variables behind `constants`. */
+  readonly compared: Variable[] = [];
+  readonly sinks: PlainSink<ModuleExport>[] = [];
+  /** The variables that hold what the threads cannot compare. */
+  readonly opaque = new Set<Variable>();
+  /** The calls of packages that the runtime passes to the application. */
+  readonly forwarded = new Set<ts.Node>();
+
+  constructor(
+    private readonly facts: Facts,
+    private readonly signatures: Signatures,
+    private readonly problems: Problems,
+  ) {
+    const mentions = new Map<ts.Node, Effect[]>();
+    for (const effect of facts.effects("name", "call", "construct", "pure"))
+      if (effect.variable !== undefined) cached(mentions, effect.variable, () => []).push(effect);
+    for (const one of facts.service.classes) cached(mentions, one, () => []);
+    this.variables = [...mentions].map(([declaration, effects]) => {
+      const values = facts.topLevelValues(declaration);
+      return {
+        declaration,
+        name: nameOfVariable(declaration),
+        mentions: effects,
+        values,
+        objects: reachableFrom(values),
+      };
+    });
+    for (const variable of this.variables) this.#classify(variable);
+  }
+
+  #classify(variable: Variable): void {
+    const { facts } = this;
+    const { checker } = facts.service.open;
+    const { declaration, mentions, values, objects } = variable;
+    const holders = this.#holdersIn(variable);
+    if (holders.length === 0) return;
+    const isWritten = (phase: "call" | "pure"): boolean =>
+      facts.effects("write", phase).some((effect) => [...effect.objects].some((object) => objects.has(object))) ||
+      facts.effects("assign", phase).some((effect) => effect.variable === declaration);
+    const isData = (): boolean =>
+      holders.every((holder) => isPlainData(checker, checker.getTypeAtLocation(holder), new Set()));
+    const all = [...objects];
+    if (all.some(({ name }) => name === "sink")) return this.#addSink(variable);
+    // The author's word covers what only a `pure` function uses, which may be its cache.
+    if (mentions.length > 0 && mentions.every(({ phase }) => phase === "pure")) {
+      if (!isWritten("pure") && isData()) this.#addConstant(variable);
+      return;
+    }
+    const isHiding = (object: HeapObject): boolean =>
+      object.kind === "foreign" || (object.kind !== "library" && HIDING.test(object.name ?? ""));
+    const hasPrivateNames = (object: HeapObject): boolean =>
+      facts
+        .classesOf(object)
+        .some(({ members }) =>
+          members.some((one) => ts.isPropertyDeclaration(one) && ts.isPrivateIdentifier(one.name)),
+        );
+    const instances = all.filter(isInstance);
+    const isChanging = instances.length > 0 && isWritten("call");
+    const hidesStatics = holders.some(
+      (holder) => ts.isPropertyDeclaration(holder) && ts.isPrivateIdentifier(holder.name),
+    );
+    if (isChanging || hidesStatics || instances.some(hasPrivateNames) || (all.some(isHiding) && !isData())) {
+      if (!values.every(({ kind }) => kind === "foreign") || !this.#forward(variable)) this.opaque.add(variable);
+    } else this.#addConstant(variable);
+  }
+
+  /** Lists the variable, or the static fields of the class, whose values may differ between threads. */
+  #holdersIn({ declaration, values }: Variable): readonly ts.Node[] {
+    const isFixed = (held: readonly HeapObject[]): boolean =>
+      held.length > 0 &&
+      held.every(
+        ({ kind, name = "" }) =>
+          kind === "library" || ["pure", "port", "Logger"].includes(name) || (kind === "data" && STATELESS.test(name)),
+      );
+    if (ts.isClassDeclaration(declaration)) {
+      const fields = declaration.members.filter(ts.isPropertyDeclaration).filter(isStatic);
+      const heldBy = ({ name }: ts.PropertyDeclaration): readonly HeapObject[] =>
+        values.flatMap(({ cells }) => [...(cells.get(name.getText())?.values ?? [])]);
+      const isWrittenOut = (field: ts.PropertyDeclaration): boolean =>
+        isLiteral(field.initializer) && (ts.getCombinedModifierFlags(field) & ts.ModifierFlags.Readonly) !== 0;
+      return fields.filter((field) => !isWrittenOut(field) && codeOf(field) === undefined && !isFixed(heldBy(field)));
+    }
+    if (ts.isFunctionDeclaration(declaration) || ts.isEnumDeclaration(declaration) || isFixed(values)) return [];
+    if (ts.isExportAssignment(declaration))
+      return isLiteral(declaration.expression) || ts.isFunctionLike(declaration.expression)
+        ? []
+        : [declaration.expression];
+    const isConstant = ts.isVariableDeclaration(declaration) && (declaration.parent.flags & ts.NodeFlags.Const) !== 0;
+    return isConstant && (isLiteral(declaration.initializer) || codeOf(declaration) !== undefined) ? [] : [declaration];
+  }
+
+  /** Says how generated code reaches a variable. */
+  #locate({ declaration, name }: Variable): TopLevel<ModuleExport> | undefined {
+    const { checker, root } = this.facts.service.open;
+    const source = declaration.getSourceFile();
+    const place = { name, file: relativePath(root, source.fileName) };
+    const value = exportOf(declaration, checker);
+    if (value !== undefined) return { ...place, value };
+    const own = [...valueExports(source, checker)].filter(
+      ([{ valueDeclaration: node }]) => node?.getSourceFile() === source,
+    );
+    const isCode = ([{ valueDeclaration: node }]: (typeof own)[number]): boolean =>
+      node !== undefined && (ts.isClassDeclaration(node) || codeOf(node) !== undefined);
+    const isObject = ([{ valueDeclaration: node }]: (typeof own)[number]): boolean =>
+      node !== undefined &&
+      this.facts
+        .topLevelValues(node)
+        .some(({ kind }) => kind === "object" || kind === "builtin" || kind === "function");
+    const beside = own.find(isCode) ?? own.find(isObject);
+    if (beside !== undefined) return { ...place, beside: { name: beside[1], path: source.fileName } };
+    this.problems.report(declaration, "RVN108", `the threads cannot compare \`${name}\``, declaration, {
+      label: "its module exports nothing that leads to it",
+      help: `export \`${name}\`.`,
+    });
+    return undefined;
+  }
+
+  #addConstant(variable: Variable): void {
+    const located = this.#locate(variable);
+    this.compared.push(variable);
+    if (located !== undefined) this.constants.push(located);
+  }
+
+  #addSink(variable: Variable): void {
+    const { declaration, name, values } = variable;
+    const source = declaration.getSourceFile();
+    const calls = nodesIn(
+      source,
+      (node) => !ts.isFunctionLike(node) && (!ts.isPropertyDeclaration(node) || isStatic(node)),
+    )
+      .filter(ts.isCallExpression)
+      .filter(({ expression }) => this.facts.libraryNameOf(expression) === "riven:.sink");
+    const index = calls.findIndex(
+      (call) =>
+        ts.isVariableDeclaration(declaration) && declaration.initializer && unwrapped(declaration.initializer) === call,
+    );
+    if (index < 0 || values.length !== 1)
+      return this.problems.report(
+        declaration,
+        "RVN108",
+        `\`${name}\` holds a sink that the threads cannot find`,
+        declaration,
+        {
+          label: "its calls would not reach the application",
+          help: "give each sink a top-level constant of its own, as in `const log = sink(…)`.",
+        },
+      );
+    const located = this.#locate(variable);
+    const module = posix
+      .relative(posix.dirname(this.facts.service.node.getSourceFile().fileName), source.fileName)
+      .replace(/\.[cm]?[jt]sx?$/, "");
+    if (located !== undefined) this.sinks.push({ ...located, ...(located.beside && { site: { module, index } }) });
+  }
+
+  /** Treats an exported object of a package as a sink, if the service only calls its methods with data and drops the results. */
+  #forward({ declaration, name, mentions }: Variable): boolean {
+    const { checker, root } = this.facts.service.open;
+    const value = exportOf(declaration, checker);
+    const calls = mentions.flatMap(({ node: { parent }, phase }) => {
+      const call = phase === "call" && ts.isPropertyAccessExpression(parent) ? callOf(parent) : undefined;
+      if (
+        call === undefined ||
+        !ts.isCallExpression(call) ||
+        !ts.isPropertyAccessExpression(parent) ||
+        !isDropped(call, checker)
+      )
+        return [];
+      const isData = call.arguments.every(
+        (operand) => this.signatures.copying(checker.getTypeAtLocation(operand)).obstacle === undefined,
+      );
+      return isData ? [{ call, method: parent.name.text }] : [];
+    });
+    if (value === undefined || calls.length < mentions.length) return false;
+    for (const { call } of calls) this.forwarded.add(call);
+    const methods = [...new Set(calls.map(({ method }) => method))].sort();
+    this.sinks.push({ name, file: relativePath(root, declaration.getSourceFile().fileName), value, methods });
+    return true;
+  }
+}

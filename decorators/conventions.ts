@@ -33,5 +33,8 @@ export const BUILT_IN_ERRORS: readonly ErrorConstructor[] = [
 /** The name of the external role that the compiler adds to services. */
 export const SERVICE_CLIENT = "Client";
 
+/** The port through which a service uses the application's objects. No class and no port of an author has this name. */
+export const APPLICATION_PORT = "(application)";
+
 /** The most partitions of one component. */
 export const MAX_PARTITIONS = 256;

@@ -76,6 +76,8 @@ export interface NamedSchema {
   readonly member?: string;
   /** Present on a parameter of a service whose argument stays with the application. `schema` is then `number`. */
   readonly handle?: HandleSchema;
+  /** The declared values of that handle's promises, by method. Only the simulator uses them, to generate answers. */
+  readonly replies?: { readonly [method: string]: Schema };
 }
 
 /** The methods of a handle, by what they return. A function is an object whose only method has the empty name. */

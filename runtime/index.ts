@@ -23,7 +23,7 @@ export { type Contract, contractOf } from "./tcp/cluster/contract.ts";
 export { findConflicts, findLayoutDifference } from "./tcp/cluster/compatibility.ts";
 export { resetAmbient, runningScope } from "./host/scope/hostScope.ts";
 export { declaredMembership, deployMembership, type Membership, type Program } from "./system/membership.ts";
-export { issuingInstances, serverInstances } from "./system/targets.ts";
+export { issuingInstances, serverInstances, targetOf } from "./system/targets.ts";
 export { findAgeProblem, nextGeneration } from "./tcp/cluster/history.ts";
 export { mergePayloads } from "./parts/coordination/barriers/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./parts/durable/durability/dataDirectory.ts";
@@ -125,7 +125,7 @@ export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./parts/durable/
 export { DamagedLogError, SEGMENT_HEAD, type Segment, firstKindOf, readLog } from "./parts/durable/storage/readLog.ts";
 export type { Storage } from "./host/interfaces/durablePart.ts";
 export { type TemporaryDirectory, temporaryDirectory } from "./parts/durable/storage/temporaryDirectory.ts";
-export type { DeployedRole, Deployment } from "./system/deployment.ts";
+export type { DeployedHandler, DeployedRole, Deployment } from "./system/deployment.ts";
 export { type DeploymentOptions, deploy } from "./system/deploy.ts";
 export {
   listMisplacedEntries,
@@ -149,7 +149,8 @@ export type {
   SystemDefinition,
   SnapshotInvariant,
 } from "./system/system.ts";
-export { defaultIds, externalClientsOf } from "./system/systemNodes.ts";
+export { APPLICATION_PORT, parametersOf, requireNoApplication } from "./system/applicationPort.ts";
+export { defaultIds, externalClientsOf, PORT_NODE } from "./system/systemNodes.ts";
 export { passiveDriver } from "./system/passiveDrivers.ts";
 export { instances, system } from "./system/declareSystem.ts";
 export { type ClusterAccess, type AccessOptions, openAccess } from "./tcp/transport/clusterAccess.ts";

@@ -24,6 +24,7 @@ import type { ServiceAdapter } from "./interfaces/servicePart.ts";
 import type { Cause } from "../wire/cause.ts";
 import { missingPart, requirePart } from "./interfaces/parts.ts";
 import { HostScope } from "./scope/hostScope.ts";
+import { APPLICATION_PORT } from "../system/applicationPort.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { Activations, type EventSource } from "./activations.ts";
 import { Problems } from "./problems.ts";
@@ -188,7 +189,8 @@ export abstract class HostAssembly {
     const scheduler = () => continuations ?? this.service?.native ?? this.#refuseScheduling();
     this.outbox = new Outbox(deployment, instance, routes, scope, scheduler);
     this.references = new References(deployment, instance.node, this.outbox);
-    this.service = deployment.isOnThread === true ? this.#adaptService() : undefined;
+    const mayCallBack = deployment.isOnThread === true || deployment.roles.has(APPLICATION_PORT);
+    this.service = mayCallBack && !role.external ? this.#adaptService() : undefined;
     this.coordination = this.#coordinate();
     this.ownership = this.#createOwnershipCheck();
     const watch = role.external ? undefined : guardCode(deployment);

@@ -7,11 +7,14 @@
  *
  * These messages take the way of a reply, so they keep their order with the replies, and wait for the log.
  */
+import { APPLICATION_PORT } from "../../decorators/conventions.ts";
 import type { NamedSchema, ProtocolSchema, RoleSchema } from "../../decorators/schema.ts";
+import { handlesOf } from "../../decorators/schemaTests.ts";
+import { roleOf } from "../wire/routing/roleHandlers.ts";
 import type { Wrapped } from "./packing.ts";
+import type { SystemDefinition } from "./system.ts";
 
-/** No class and no port of an author has this name. */
-export const APPLICATION_PORT = "(application)";
+export { APPLICATION_PORT };
 
 /** The number of the object that `service` has returned. The sinks follow it, and then the handles. */
 export const EMITTER = 0;
@@ -50,8 +53,29 @@ export function parametersOf(role: RoleSchema | undefined, method: string): read
   return parameters.flatMap((parameter) => properties.filter(({ name }) => name === parameter));
 }
 
-export function withApplicationPort(schema: ProtocolSchema, service: string): ProtocolSchema {
-  const oneWay = { payload: { kind: "unknown" }, senders: [service] } as const;
+/** Says why a service needs the application's port, as a phrase that follows its name, and how to do without. */
+export function findUseOfApplication(
+  role: RoleSchema | undefined,
+): { readonly why: string; readonly fix: string } | undefined {
+  if (role?.emits === true) return { why: "extends EventEmitter", fix: "replace its events by the calls of a port" };
+  const [first] = role === undefined ? [] : handlesOf(role);
+  return first && { why: `takes the handle ${first.name} in ${first.member}`, fix: "replace that argument by a port" };
+}
+
+/** @throws Error when one of the roles has events or handles, and does not run under `service`. */
+export function requireNoApplication({ roles, schema }: Pick<SystemDefinition, "roles" | "schema">): void {
+  if (schema === undefined || APPLICATION_PORT in schema.roles) return;
+  for (const { name } of roles.map(({ role }) => roleOf(role))) {
+    const use = findUseOfApplication(schema.roles[name]);
+    if (use === undefined) continue;
+    throw new Error(
+      `${name} ${use.why}, so it runs only on the threads of an application. Start it with service(${name}), or ${use.fix}.`,
+    );
+  }
+}
+
+export function withApplicationPort(schema: ProtocolSchema, ...senders: readonly string[]): ProtocolSchema {
+  const oneWay = { payload: { kind: "unknown" }, senders } as const;
   const ask = { ...oneWay, reply: oneWay.payload, deadline: Infinity };
   const handlers = { tell: oneWay, ask, set: oneWay, release: oneWay };
   const port: RoleSchema = { external: true, isPort: true, parameters: [], durable: {}, handlers };

@@ -13,6 +13,7 @@ import { checkMembers } from "./checkArguments.ts";
 import type { Deployment } from "./deployment.ts";
 import { checkRoutes } from "./checkRoutes.ts";
 import { validationPart } from "../schema/inputRules.ts";
+import { APPLICATION_PORT, findUseOfApplication, withApplicationPort } from "./applicationPort.ts";
 import { layOut, type Members } from "./layOut.ts";
 
 export interface DeploymentOptions {
@@ -38,7 +39,7 @@ export interface DeploymentOptions {
  */
 export function deploy(declared: SystemDefinition, options: DeploymentOptions = {}): Deployment {
   const { clients = 1, rewritten, partitions } = options;
-  const schema = schemaOf(declared, options);
+  const schema = withNeededPort(schemaOf(declared, options), declared);
   const system = declared.clients === undefined ? { ...declared, clients: passiveClients(schema) } : declared;
   for (const { role } of system.roles) requireAnalysed(role, rewritten);
   checkBuiltSchema(schema, rewritten?.schema);
@@ -50,6 +51,13 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     if (rewritten !== undefined && !external) checkRoutes(roleClass, rewritten);
   }
   return layOut({ system, members, clients, rewritten, schema, partitions, validation: validationPart });
+}
+
+/** Only `service` has added the application's port already. The simulator stands in for it. */
+function withNeededPort(schema: ProtocolSchema | undefined, { roles }: SystemDefinition): ProtocolSchema | undefined {
+  if (schema === undefined || APPLICATION_PORT in schema.roles) return schema;
+  const users = roles.map(({ role }) => roleOf(role).name).filter((name) => findUseOfApplication(schema.roles[name]));
+  return users.length === 0 ? schema : withApplicationPort(schema, ...users);
 }
 
 function schemaOf(system: SystemDefinition, options: DeploymentOptions): ProtocolSchema | undefined {

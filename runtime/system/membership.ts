@@ -8,6 +8,7 @@
  */
 import { roleOf, triggersOf } from "../wire/routing/roleHandlers.ts";
 import type { Deployment } from "./deployment.ts";
+import { requireNoApplication } from "./applicationPort.ts";
 import { deploy, type DeploymentOptions } from "./deploy.ts";
 import type { ExternalClients, RewrittenSystem, SystemDefinition } from "./system.ts";
 import { configurationOf, externalClientsOf, externalIds } from "./systemNodes.ts";
@@ -89,6 +90,7 @@ export function deployMembership(
 ): Deployment {
   const { system, rewritten = system.rewritten } = program;
   const schema = system.schema ?? rewritten?.schema;
+  requireNoApplication({ ...system, ...(schema && { schema }) });
   const externals = externalRoles(program);
   requireSameNames(
     "roles",

@@ -3,6 +3,7 @@
  */
 import { inspect } from "node:util";
 import {
+  APPLICATION_PORT,
   coordinationKind,
   type DeployedInstance,
   type Deployment,
@@ -51,9 +52,10 @@ export interface HandlerCount {
   readonly example?: string;
 }
 
-/** Lists the handlers of a deployment as `Role.handler`, except those of the runtime's coordination protocol. */
+/** Lists the handlers of a deployment as `Role.handler`, except those of the runtime's coordination protocol and of the application's port. */
 function handlersOf({ roles }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
-  return [...roles.values()].flatMap(({ name: role, handlers, timers }) =>
+  const written = [...roles.values()].filter(({ name }) => name !== APPLICATION_PORT);
+  return written.flatMap(({ name: role, handlers, timers }) =>
     [
       ...[...handlers.values()]
         .filter(({ carries }) => carries === undefined)

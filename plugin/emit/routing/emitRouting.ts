@@ -208,7 +208,7 @@ function printTimers(role: Role, component: Component, names: RoutingNames): rea
     .flatMap((name) =>
       printEntry(name, [
         `component: ${JSON.stringify(component.name)}`,
-        ...printReplicated(component, name),
+        ...printReplicated(role, component, name),
         ...printBorrows(component, name, names),
       ]),
     );
@@ -225,7 +225,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
       ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
       ...printDraw(lookUp(component.partitioning?.draws, name), names),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader, upstream)}`]),
-      ...printReplicated(component, name),
+      ...printReplicated(role, component, name),
       ...printBorrows(component, name, names),
     ]);
   });
@@ -235,7 +235,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     return printRoute(shape.forward.name, component, shape.route, reader, [
       ...printInternal(shape, reader),
       ...printHandOff(shape, component),
-      ...printReplicated(component, shape.forward.name),
+      ...printReplicated(role, component, shape.forward.name),
     ]);
   });
   return [...direct, ...forwarded];

@@ -1,4 +1,6 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
+import { APPLICATION_PORT, SERVICE_CLIENT } from "../../../decorators/conventions.ts";
+import type { Role } from "../../model/protocol.ts";
 import type { Component, ReplicatedHandler, Replication, SealedColumn } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printList, printObject, printStrings } from "../text/objects.ts";
@@ -28,11 +30,11 @@ export function printCoordinator({ name, partitioning }: Component): readonly st
  * Prints `replicated: { sends: { "Leader.promised": { sealed: [{ path: ["log"] }] } } }` for a handler that runs on
  * every partition.
  */
-export function printReplicated({ partitioning }: Component, handler: string): readonly string[] {
+export function printReplicated(role: Role, { partitioning }: Component, handler: string): readonly string[] {
   const broadcast = lookUp(partitioning?.broadcasts, handler);
   const handled: ReplicatedHandler | undefined = broadcast ?? lookUp(partitioning?.replication?.handlers, handler);
   if (handled === undefined) return [];
-  const sends = Object.entries(handled.sends).flatMap(([message, send]) => {
+  const sends = Object.entries(sendsAtRunTime(role, handled.sends)).flatMap(([message, send]) => {
     switch (send.kind) {
       case "once":
         return [];
@@ -56,6 +58,14 @@ export function printReplicated({ partitioning }: Component, handler: string): r
   ];
   const label = broadcast === undefined ? "replicated" : "broadcast";
   return [`${label}: ${properties.length === 0 ? "{}" : printObject(properties)}`];
+}
+
+/** The events and the calls of handles all become two messages. A round may send them only once for each entry. */
+function sendsAtRunTime({ isService }: Role, sends: ReplicatedHandler["sends"]): ReplicatedHandler["sends"] {
+  const others = Object.entries(sends).filter(([message]) => !message.startsWith(`${SERVICE_CLIENT}.`));
+  if (isService !== true || others.length === Object.keys(sends).length) return sends;
+  const each = { kind: "each" } as const;
+  return { ...Object.fromEntries(others), [`${APPLICATION_PORT}.tell`]: each, [`${APPLICATION_PORT}.ask`]: each };
 }
 
 /**

@@ -64,7 +64,7 @@ export function deriveSchema(
     if (declaration === undefined || !ts.isParameter(declaration)) return [];
     if (isRest !== (declaration.dotDotDotToken !== undefined)) return [];
     const [type, isOptional] = [checker.getTypeOfSymbol(parameter), checker.isOptionalParameter(declaration)];
-    const handle = role.takesHandles && describeHandle(parameter.name, type, isOptional, checker);
+    const handle = role.takesHandles && describeHandle(parameter.name, type, isOptional, checker, describe);
     return [handle ?? named(parameter.name, describe(type), isOptional)];
   };
 

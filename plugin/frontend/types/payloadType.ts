@@ -29,10 +29,22 @@ export function describeHandle(
   type: ts.Type,
   isOptional: boolean,
   checker: ts.TypeChecker,
+  describe: (type: ts.Type) => Schema,
 ): NamedSchema | undefined {
   const handle = handleOf(type, checker);
-  const mayBeMissing = isOptional || membersOf(type).length > 1;
-  return handle && { ...named(name, { kind: "number" }, mayBeMissing), handle };
+  if (handle === undefined) return undefined;
+  const present = type.getNonNullableType();
+  const replies = Object.keys(handle)
+    .filter((method) => handle[method] === "promise")
+    .map((method) => {
+      const member = present.getProperty(method);
+      return [
+        method,
+        describeReply(member ? checker.getTypeOfSymbol(member) : present, checker, describe, true),
+      ] as const;
+    });
+  const parameter = named(name, { kind: "number" }, isOptional || membersOf(type).length > 1);
+  return { ...parameter, handle, ...(replies.length > 0 && { replies: Object.fromEntries(replies) }) };
 }
 
 /** Describes the payload that carries separate arguments under the given names. */
@@ -47,7 +59,7 @@ export function describeParameters(
     // An override may ignore the last arguments.
     if (parameters[i] === undefined) return named(name, { kind: "unknown" }, true);
     const [type, isOptional] = [checker.getTypeOfSymbol(parameters[i]), mayBeOmitted(parameters[i])];
-    const handle = admitsHandles ? describeHandle(name, type, isOptional, checker) : undefined;
+    const handle = admitsHandles ? describeHandle(name, type, isOptional, checker, describe) : undefined;
     return handle ?? named(name, describe(type), isOptional);
   });
   return { kind: "object", properties };

@@ -7,6 +7,7 @@ import { readResult, renderResult, resultFiles, writeResult } from "../../perfor
 import type { Comparison } from "../../performance/bench/result.ts";
 import { isIncomplete } from "../../performance/bench/summary.ts";
 import { baseAndRewritten } from "../../performance/bench/contenders.ts";
+import { requireNoApplication } from "../../../runtime/index.ts";
 import { withExternalOption } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
@@ -66,6 +67,9 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   const { io, progress } = context;
   const path = existingFolder(folder, io.cwd);
   const { system, rewritten, roleModules, hasServices } = await loadSystem(path, io, false, benchFile(path));
+  // Most services never run as a cluster, and measuring one takes minutes.
+  const measuresClusters = !hasServices || options.partitions !== undefined;
+  if (measuresClusters) await withUsageErrors(() => requireNoApplication(system));
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data =
     options.data === undefined ? undefined : existingFolder(options.data, io.cwd, "Create the folder for --data.");
@@ -83,8 +87,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   const comparison = await withUsageErrors(() =>
     compare({
       name: system.name,
-      // Most services never run as a cluster, and measuring one takes minutes.
-      contenders: hasServices && options.partitions === undefined ? [] : contenders,
+      contenders: measuresClusters ? contenders : [],
       // A bench.ts may run the roles of another folder.
       onThreads: roleModules.length === 0 ? undefined : contenders[1],
       roleModules,

@@ -11,6 +11,7 @@ import {
   type SystemDefinition,
   takeDataDirectory,
   ALL_PARTS,
+  requireNoApplication,
   usageOf,
   MessageList,
   directTransport,
@@ -75,6 +76,7 @@ export async function runInMemory(system: SystemDefinition, options: RunOptions 
   takeThread("process");
   const clients = options.clients ?? RUN_DEFAULTS.clients;
   const layout = { rewritten: system.rewritten, ...options, clients };
+  requireNoApplication(system);
   const deployment = deploy(system, layout);
   const load = { clients: issuingInstances(deployment).length, inflight: options.inflight ?? RUN_DEFAULTS.inflight };
   const data = await takeDataDirectory(deployment, options.data);

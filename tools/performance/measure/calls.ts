@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
 import { describeHandlers } from "../../../decorators/markers.ts";
 import {
+  APPLICATION_PORT,
   decodePayload,
   embedOnThreads,
   externalClientsOf,
@@ -48,6 +49,7 @@ const COMMANDS = { least: 360, most: 400_000, growth: 16 };
 
 /** Records about `seconds` of work. A window cannot repeat the calls of another: a second `register("ann")` would fail. */
 export function recordCalls(deployment: Deployment, { file, seconds }: CallOptions): CallRecording {
+  if (deployment.roles.has(APPLICATION_PORT)) return { blocker: "no generated client has listeners or handles" };
   for (let commands = COMMANDS.least; ;) {
     const begun = cpuTime();
     const { calls, blocker } = runClients(deployment, commands);

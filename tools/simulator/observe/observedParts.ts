@@ -9,15 +9,18 @@ import {
   type SchedulerOptions,
   type StateMembrane,
 } from "../../../runtime/index.ts";
+import { simulateApplication } from "../workload/simulateApplication.ts";
 import { PathListener } from "./pathListener.ts";
 import { CONTINUATIONS, INITIAL_PROMISES, type StateObserver } from "./stateObserver.ts";
 
 /** The one cell that stands for state that cannot be tracked, because it may hold objects of packages. */
 const VOLATILE_STATE = { field: "(volatile state)", keys: [] };
 
+const PARTS: Parts = { ...ALL_PARTS, service: simulateApplication };
+
 /** Returns the plain parts without an observer. */
 export function observedParts(observer: StateObserver | undefined): Parts {
-  if (observer === undefined) return ALL_PARTS;
+  if (observer === undefined) return PARTS;
   const listener = listenToOrigins(observer);
   class ObservedScheduler extends ALL_PARTS.async.Scheduler {
     constructor(options: SchedulerOptions) {
@@ -27,7 +30,7 @@ export function observedParts(observer: StateObserver | undefined): Parts {
   const createMembrane = (instance: object, options: MembraneOptions): StateMembrane =>
     observedMembrane(instance, options, observer);
   return {
-    ...ALL_PARTS,
+    ...PARTS,
     async: { ...ALL_PARTS.async, Scheduler: ObservedScheduler },
     membrane: { ...ALL_PARTS.membrane, createMembrane },
   };

@@ -1,6 +1,7 @@
 /** Answers the ports of a simulated or measured system, whose real factories never run. */
 import type { Schema } from "../../../decorators/schema.ts";
 import {
+  APPLICATION_PORT,
   callPort,
   type DeployedInstance,
   type Deployment,
@@ -11,6 +12,7 @@ import {
   printPayload,
 } from "../../../runtime/index.ts";
 import { generateAnswer } from "./generateDriver.ts";
+import type { SimulatedCall } from "./simulateApplication.ts";
 
 /**
  * Returns the deployment with which to host an instance. For a port, its driver calls the system's fake, or else
@@ -25,6 +27,9 @@ export function simulatePort(deployment: Deployment, { role: name }: DeployedIns
   const components = role.components.map((component) => ({ ...component, componentClass }));
   return { ...deployment, roles: new Map(deployment.roles).set(name, { ...role, components }) };
 }
+
+/** Only the application's port has one-way messages. */
+const ignore = (): void => undefined;
 
 function createDriver(deployment: Deployment, port: string, rejects: boolean): NodeClass {
   const { system, schema = { roles: {}, definitions: {} } } = deployment;
@@ -41,7 +46,7 @@ function createDriver(deployment: Deployment, port: string, rejects: boolean): N
     function (this: SimulatedPort, payload: unknown, from: NodeReference): unknown {
       if (createFake === undefined)
         return generateAnswer(
-          reply,
+          port === APPLICATION_PORT ? ((payload as SimulatedCall).reply ?? reply) : reply,
           `${method} ${String(this.rivenAnswered++)} ${printPayload(payload)}`,
           spec,
           rejects,
@@ -54,6 +59,6 @@ function createDriver(deployment: Deployment, port: string, rejects: boolean): N
     };
 
   for (const [method, { reply }] of Object.entries(schema.roles[port]?.handlers ?? {}))
-    Object.defineProperty(SimulatedPort.prototype, method, { value: reply && answer(method, reply) });
+    Object.defineProperty(SimulatedPort.prototype, method, { value: reply ? answer(method, reply) : ignore });
   return SimulatedPort;
 }

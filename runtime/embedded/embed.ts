@@ -24,7 +24,8 @@ export async function embedSystem(options: Omit<StartOptions, "threads">, hostin
   };
   const system = { ...options.system, ports: { ...options.system.ports, ...options.ports } };
   const deployment = deployMembership({ ...options, system }, membership);
-  const parts = await loadClientParts(deployment);
+  const loaded = await loadClientParts(deployment);
+  const parts = hosting.omitsSpans === true ? { ...loaded, spans: () => undefined } : loaded;
   const hasPort = Object.values(deployment.schema?.roles ?? {}).some(({ isPort }) => isPort);
   const openPorts = hasPort ? (await CALLER_PARTS.ports.load()).openPorts : undefined;
   // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.

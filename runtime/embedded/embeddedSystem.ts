@@ -83,4 +83,6 @@ export interface Hosting {
   readonly open: (options: ServersOptions) => Promise<Servers>;
   /** True if this thread opens the logs itself. Otherwise `open` must claim the data directory. */
   readonly opensLogs: boolean;
+  /** Set for `service`, whose calls look like those of the plain class, also in a trace. @defaultValue false */
+  readonly omitsSpans?: boolean;
 }

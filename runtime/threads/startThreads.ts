@@ -65,7 +65,7 @@ export function countThreads(threads: number | true = true): number {
 export function embedOnThreads(options: StartOptions, settings: ThreadSettings): Promise<EmbeddedSystem> {
   // The listeners of the threads would keep the context of the request that has started them.
   const open = (given: ServersOptions): Promise<Servers> => inEmptyContext(() => openThreads(given, settings));
-  return embedSystem(options, { open, opensLogs: false });
+  return embedSystem(options, { open, opensLogs: false, omitsSpans: settings.application !== undefined });
 }
 
 async function openThreads(options: ServersOptions, settings: ThreadSettings): Promise<Servers> {

@@ -41,7 +41,9 @@ export function listParts(
     coordination: components.some(needsCoordination),
     service: Object.values(schema.roles).some((role) => role.emits === true || handlesOf(role).length > 0),
     // An application validates its own calls, but no other messages.
-    validation: protocol.roles.some(({ name, isService }) => !isService && schema.roles[name]?.isImplicit !== true),
+    validation:
+      asksApplication ||
+      protocol.roles.some(({ name, isService }) => !isService && schema.roles[name]?.isImplicit !== true),
   };
   return (Object.keys(needs) as PartName[]).filter((name) => needs[name]);
 }

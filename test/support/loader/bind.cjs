@@ -14,7 +14,7 @@ const source = [file, ...parts, ...others].map((one) => readFileSync(one, "utf8"
 
 /** Other tests run as written, and some of them check what happens without the loader. */
 const BOUND =
-  /^samples[\\/]|^test[\\/]faults[\\/]leases[\\/]|^test[\\/]runtime[\\/]threads[\\/]tenants[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/](invariants|debugging)-|\.bound(\.\w+)*\.ts$/;
+  /^samples[\\/]|^test[\\/]faults[\\/]leases[\\/]|^test[\\/]runtime[\\/]threads[\\/](chat|tenants)[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/](invariants|debugging)-|\.bound(\.\w+)*\.ts$/;
 
 let loader;
 

@@ -13,7 +13,7 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/chat/chat.ts",
     "folder": "test/runtime/threads/chat/rewritten",
     "digest": "0c742be176d90ca3",
-    "parts": ["timers", "async", "membrane", "durable", "coordination", "service"]
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"]
   },
   "roles": {
     "Chat": {
@@ -125,4 +125,4 @@ export const schema: ProtocolSchema = {
     "Lobby.open": ["frozen"]
   }
 };
-// riven checksum 1701c152
+// riven checksum d74ad6b0

@@ -2,7 +2,13 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { hasService, nearestConfig, outputIndex } from "../../plugin/internal.ts";
-import { type AccessOptions, CLUSTER_FILE, readClusterFile, roleOf } from "../../runtime/index.ts";
+import {
+  type AccessOptions,
+  CLUSTER_FILE,
+  readClusterFile,
+  requireNoApplication,
+  roleOf,
+} from "../../runtime/index.ts";
 import type { DataOptions } from "../cluster/data/dataCommands.ts";
 import { createBundle, type Bundle, type BundleSources } from "../../plugin/link/linkServer.ts";
 import { UsageError } from "../usageError.ts";
@@ -88,6 +94,8 @@ export async function loadProgram(folder: string, io: Io, asWritten?: boolean): 
   );
   if (!hasService(path)) throw needsNodes;
   const program = await loadSystem(path, io, asWritten);
+  // The advice below would lead to a run.ts that no cluster accepts.
+  requireNoApplication(program.system);
   for (const { role, configuration = [] } of program.system.roles) {
     const { name, isService } = roleOf(role);
     if (isService !== true) throw needsNodes;

@@ -23,7 +23,7 @@ const LONGEST_PAUSE = 20;
 
 export async function compareThreads(
   subject: Subject,
-  { recordings, generates }: ThreadTestJob,
+  { recordings, generates }: Pick<ThreadTestJob, "recordings" | "generates">,
 ): Promise<Omit<ThreadTestReport, "inputs">> {
   const { service } = subject;
   const generated = generates ? tryGenerating(() => generatedScenario(service)) : undefined;

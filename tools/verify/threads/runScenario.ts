@@ -75,10 +75,10 @@ async function outcomeOf({ methods }: Started, method: string, args: readonly un
   }
 }
 
-async function within<T>(milliseconds: number, work: Promise<T>): Promise<T | undefined> {
+function within<T>(milliseconds: number, work: Promise<T>): Promise<T | undefined> {
   const { promise: expired, resolve } = Promise.withResolvers<undefined>();
-  using _timer = setTimeout(resolve, milliseconds, undefined);
-  return await Promise.race([work, expired]);
+  const timer = setTimeout(resolve, milliseconds, undefined);
+  return Promise.race([work, expired]).finally(() => clearTimeout(timer));
 }
 
 /** Copies plain data, with the ids that this run has drawn in place of the recorded ones. */

@@ -1,0 +1,123 @@
+import { randomUUID } from "node:crypto";
+import { serialize } from "node:v8";
+import type { PlainMethod, PlainService } from "../../../../decorators/plainService.ts";
+import { partitionOf } from "../../../../runtime/index.ts";
+import type { ServiceRecording } from "../../../../runtime/recording/index.ts";
+import { compareThreads } from "../../../../tools/verify/threads/compareThreads.ts";
+
+type Methods = { readonly [method: string]: (key: string) => unknown };
+
+const KEYED: PlainMethod = {
+  parameters: [{ name: "key", schema: { kind: "string" } }],
+  route: { kind: "key", key: { path: ["key"] } },
+};
+const CREATES: PlainMethod = { parameters: [], route: { kind: "any" } };
+
+/** Stands in for the threads with one object for each. A method named `create` draws a key of its own thread. */
+function compare(create: (owns: (key: string) => boolean) => Methods, recordings: readonly ServiceRecording[] = []) {
+  const names = Object.keys(create(() => true));
+  const service: PlainService = {
+    ...{
+      role: undefined,
+      keyed: [],
+      parameters: [],
+      definitions: {},
+      ports: [],
+      constants: [],
+      sinks: [],
+      classes: [],
+    },
+    ...(names.includes("create") && { drawsKeys: true }),
+    methods: Object.fromEntries(names.map((name) => [name, name === "create" ? CREATES : KEYED])),
+  };
+  const start = (_: unknown, threads: number) => {
+    const instances = Array.from({ length: threads }, (_, index) =>
+      create((key) => partitionOf(key, threads) === index),
+    );
+    let turn = 0;
+    const call = (name: string) => (key?: unknown) =>
+      Promise.try(() =>
+        instances[typeof key === "string" ? partitionOf(key, threads) : turn++ % threads]?.[name]?.(key as string),
+      );
+    return Promise.resolve({
+      methods: Object.fromEntries(names.map((name) => [name, call(name)])),
+      stop: () => Promise.resolve(),
+    });
+  };
+  return compareThreads({ service, start }, { recordings, generates: recordings.length === 0 });
+}
+
+function recordingOf(
+  ...calls: readonly (readonly [method: string, args: unknown[], ids?: string[]])[]
+): ServiceRecording {
+  const encode = (value: unknown): string => serialize(value).toString("base64");
+  return { args: [], calls: calls.map(([method, args, ids = []]) => ({ method, args: args.map(encode), ids })) };
+}
+
+const sharedCounter = (): Methods => {
+  let count = 0;
+  return { take: () => ({ at: performance.now(), ticket: ++count }) };
+};
+
+it("finds shared state beside a timestamp, although the recording has one key", async () => {
+  const { difference } = await compare(sharedCounter, [recordingOf(["take", ["queue-a"]])]);
+  expect(difference?.calls).toEqual(["take('queue-a')", expect.stringMatching(/^take\('queue-[b-z]'\)$/)]);
+  expect([difference?.onOne, difference?.onTwo]).toEqual([
+    expect.stringContaining("ticket: 2"),
+    expect.stringContaining("ticket: 1"),
+  ]);
+});
+
+it("finds shared state with generated calls", async () => {
+  expect((await compare(sharedCounter)).difference?.method).toBe("take");
+});
+
+it("ignores a value that is the same in the first runs on one thread only by chance", async () => {
+  // The first object only lists the methods. The others are those of one thread, of two, of one, and so on.
+  const draws = [0, 0, 1, 1, 0, 1, 1, 0, 1, 1, 1];
+  const report = await compare(() => {
+    const drawn = draws.shift();
+    return { flip: () => drawn };
+  });
+  expect(report).toMatchObject({ difference: undefined, failure: undefined, generated: 6 });
+});
+
+describe("a drawn key", () => {
+  const rooms = (owns: (key: string) => boolean): Methods => {
+    const known = new Set<string>();
+    return {
+      create() {
+        let id = randomUUID();
+        while (!owns(id)) id = randomUUID();
+        known.add(id);
+        return { title: "a-long-title", id };
+      },
+      join(id) {
+        if (!known.has(id)) throw new Error("There is no such room.");
+      },
+    };
+  };
+  const recorded = randomUUID();
+
+  it.each([
+    ["recorded", [recordingOf(["create", [], [recorded]], ["join", [recorded]])]],
+    ["generated", []],
+  ])("is passed to later %s calls", async (_, recordings) => {
+    expect(await compare(rooms, recordings)).toMatchObject({ neverReturned: [], difference: undefined });
+  });
+});
+
+it("names the methods that hang or always throw, and tests the others", async () => {
+  jest.useFakeTimers();
+  try {
+    const report = compare(() => ({
+      wait: () => new Promise(() => undefined),
+      fail: () => Promise.reject(new Error("No.")),
+      echo: (key) => key,
+    }));
+    await jest.runAllTimersAsync();
+    expect(await report).toMatchObject({ neverReturned: ["wait", "fail"], generated: 12, difference: undefined });
+  } finally {
+    jest.useRealTimers();
+  }
+});

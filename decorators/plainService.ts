@@ -4,7 +4,7 @@
  *
  * `Value` stands for something that a module exports. The compiler has its name, and `rewritten/service.ts` imports it.
  */
-import type { Definitions, NamedSchema } from "./schema.ts";
+import type { Definitions, NamedSchema, ProtocolSchema } from "./schema.ts";
 
 export interface PlainService<Value = unknown> {
   readonly role: Value;
@@ -26,6 +26,11 @@ export interface PlainService<Value = unknown> {
   readonly sinks: readonly PlainSink<Value>[];
   /** The exported classes whose instances keep their prototypes in a copy: immutable values, and errors. */
   readonly classes: readonly Value[];
+  /** Says which other instances may arrive as records. Absent if the project has no classes that matter. */
+  readonly records?: Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "inputClasses"> & {
+    /** See {@link ProtocolSchema.importedClasses}. */
+    readonly imported: readonly Value[];
+  };
 }
 
 export interface PlainParameter extends NamedSchema {

@@ -8,6 +8,7 @@ import { isForced, timer, type CompileOptions } from "./compileOptions.ts";
 import { emptyResult, type CompileResult } from "./compileResult.ts";
 import { diagnoseServicePredictors } from "./compileServicePredictors.ts";
 import { isError, type Diagnostic } from "./diagnostics/diagnostic.ts";
+import { describeRecords } from "./emit/inputClasses.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { provePlain } from "./frontend/plain/provePlain.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
@@ -123,6 +124,8 @@ function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceV
   const [{ name, node }, { root }] = [declaration, open];
   const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
   if (verdict.kind !== "proved") return { ...declared, reason: verdict.reason };
-  const { service: plain, inputs, promised } = verdict;
+  const { service, inputs, promised } = verdict;
+  const records = describeRecords(open, node.compilerNode);
+  const plain = { ...service, ...(records && { records }) };
   return { ...declared, plain, inputs, promised, computedAhead: readComputedAhead(open, declaration) };
 }

@@ -30,8 +30,10 @@ function withReferences(name: string, service: PlainService<ModuleExport>, refer
     ...(value && { value: link(value) }),
     ...(beside && { beside: link(beside) }),
   });
+  const { records, ...others } = service;
   return {
-    ...service,
+    ...others,
+    ...(records && { records: { ...records, imported: records.imported.map((value) => link(value)) } }),
     role: link(service.role, name),
     constants: service.constants.map(linkVariable),
     sinks: service.sinks.map(linkVariable),

@@ -6,12 +6,14 @@
  *     import type { Settings } from "../main.js"; // no module imports it, because main.js starts the application
  */
 import { ts } from "ts-morph";
+import type { PlainService } from "../../decorators/plainService.ts";
+import type { ModuleExport } from "../model/plainVerdict.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { evaluationOrder } from "../frontend/desugar/modules.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { inputClassesOf } from "../frontend/read/decoratedClasses.ts";
+import { inputClassesOf, listSendableClasses } from "../frontend/read/decoratedClasses.ts";
 import { nodesIn } from "../frontend/syntax/walk.ts";
-import type { ProgramSources } from "./source/sources.ts";
+import { ProgramSources } from "./source/sources.ts";
 import type { ValueImports } from "./valueImports.ts";
 
 export interface InputClasses {
@@ -24,7 +26,7 @@ export interface InputClasses {
 export function chooseInputClasses(
   open: OpenProject,
   roles: readonly ts.ClassDeclaration[],
-  schema: ProtocolSchema,
+  schema: Pick<ProtocolSchema, "inputClasses" | "plainClasses">,
   sources: ProgramSources,
 ): InputClasses | undefined {
   if (schema.inputClasses === undefined && schema.plainClasses === undefined) return undefined;
@@ -46,6 +48,19 @@ export function chooseInputClasses(
     loaded: classes.filter(isLoaded),
     unloaded: classes.filter((node) => !isLoaded(node) && loadedWith([node]).every(isInert)),
   };
+}
+
+/** Applies the same choice to a plain service, which has no schema. */
+export function describeRecords(open: OpenProject, role: ts.ClassDeclaration): PlainService<ModuleExport>["records"] {
+  const names = listSendableClasses(open);
+  if (Object.keys(names).length === 0) return undefined;
+  const sources = new ProgramSources(open);
+  const { loaded = [], unloaded = [] } = chooseInputClasses(open, [role], names, sources) ?? {};
+  const imported = [...loaded, ...unloaded].flatMap((node) => {
+    const name = exportedName(node, sources);
+    return name === undefined ? [] : { name, path: node.getSourceFile().fileName };
+  });
+  return { ...names, imported };
 }
 
 export function exportedName(node: ts.ClassLikeDeclaration, sources: ProgramSources): string | undefined {

@@ -5,6 +5,7 @@
  *     @Ask() join(room: string) { … }  // goes to the partition of `room`
  *     @Ask() lobby() { … }             // goes to each partition, which sends its part to the first
  */
+import type { AnyClass } from "../../decorators/binding.ts";
 import { SERVICE_CLIENT } from "../../decorators/conventions.ts";
 import type { KeyTerm, PlainMethod, PlainParameter, PlainService } from "../../decorators/plainService.ts";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../decorators/schema.ts";
@@ -91,7 +92,14 @@ function schemaOf(name: string, service: PlainService): ProtocolSchema {
   });
   const role: RoleSchema = { external: false, parameters: service.parameters.map(onTheWire), durable: {}, handlers };
   const client: RoleSchema = { external: true, isImplicit: true, parameters: [], durable: {}, handlers: {} };
-  return { roles: { [name]: role, [SERVICE_CLIENT]: client }, definitions: service.definitions };
+  const { imported = [], ...records } = service.records ?? {};
+  const importedClasses = (): readonly AnyClass[] => imported as readonly AnyClass[];
+  return {
+    roles: { [name]: role, [SERVICE_CLIENT]: client },
+    definitions: service.definitions,
+    ...records,
+    importedClasses,
+  };
 }
 
 const LEADING: { readonly [kind in Leading]: NamedSchema } = {

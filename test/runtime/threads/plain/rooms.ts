@@ -1,0 +1,159 @@
+/** A plain service that uses all that crosses threads. It has no build, so a start proves it. */
+import { randomUUID } from "node:crypto";
+import { EventEmitter } from "node:events";
+import { Ask, port, Service, sink } from "riven";
+
+export class Money {
+  constructor(readonly cents: number) {}
+
+  plus(other: Money): Money {
+    return new Money(this.cents + other.cents);
+  }
+}
+
+export class Summary {
+  size = 0;
+}
+
+export class Closed extends Error {
+  constructor(readonly room: string) {
+    super(`${room} is closed.`, { cause: new AggregateError([new RangeError("Too late.")], "Several.") });
+  }
+}
+
+export interface Connection {
+  send(text: string): void;
+}
+
+export interface Directory {
+  nameOf(user: string): Promise<string>;
+}
+
+export interface Store {
+  save(room: string): Promise<string>;
+}
+
+export const exported = sink({ lines: [] as unknown[], info: (line: unknown): void => void heard.push(line) });
+const hidden = sink({ labels: (room: string) => ({ inc: (): void => void heard.push(`${room}++`) }) });
+export const heard: unknown[] = [];
+
+class Room {
+  readonly seats: Connection[] = [];
+  pot = new Money(0);
+  timer: NodeJS.Timeout | undefined;
+
+  constructor(readonly id: string) {}
+}
+
+@Service()
+export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; paid: [pot: Money] }> {
+  readonly #rooms = new Map<string, Room>();
+  private readonly moves: { [room: string]: number } = {};
+  private readonly tags = new Map<string, { names: string[] }>();
+  private readonly store = port<Store>("store");
+
+  constructor(private readonly directory: Directory) {
+    super();
+  }
+
+  @Ask() open(id: string): void {
+    this.#rooms.set(id, new Room(id));
+  }
+
+  @Ask() create(): string {
+    const id = randomUUID();
+    this.#rooms.set(id, new Room(id));
+    return id;
+  }
+
+  @Ask() close(id: string): void {
+    if (!this.#rooms.delete(id)) throw new Closed(id);
+  }
+
+  @Ask() move(id: string): number {
+    const move = (this.moves[id] ?? 0) + 1;
+    this.moves[id] = move;
+    this.emit("moved", id, move);
+    return move;
+  }
+
+  @Ask() async sit(id: string, user: string, connection: Connection): Promise<boolean> {
+    const name = await this.directory.nameOf(user);
+    const seats = this.#rooms.get(id)?.seats ?? [];
+    const isNew = !seats.includes(connection);
+    if (isNew) seats.push(connection);
+    for (const seat of seats) seat.send(`${name} sits`);
+    return isNew;
+  }
+
+  @Ask() pay(id: string, price: Money): Money {
+    const room = this.#rooms.get(id);
+    if (room === undefined) throw new Closed(id);
+    room.pot = room.pot.plus(price);
+    this.emit("paid", room.pot);
+    return room.pot;
+  }
+
+  @Ask() later(id: string, milliseconds: number, done: (saved: string) => void): void {
+    setTimeout(() => void this.store.save(id).then((saved) => done(saved)), milliseconds);
+  }
+
+  @Ask() tick(id: string): void {
+    const room = this.#rooms.get(id);
+    if (room !== undefined) room.timer = setInterval(() => room.seats.length, 5);
+  }
+
+  @Ask() failLater(id: string): void {
+    setTimeout(() => {
+      throw new Closed(id);
+    });
+  }
+
+  @Ask() async defer(id: string): Promise<void> {
+    await Promise.resolve();
+    await Promise.resolve();
+    this.moves[id] = 100;
+  }
+
+  @Ask() spin(milliseconds: number): boolean {
+    const end = Date.now() + milliseconds;
+    while (Date.now() < end);
+    return true;
+  }
+
+  @Ask() note(id: string): void {
+    exported.info({ id, error: new Closed(id) });
+    hidden.labels(id).inc();
+    console.log(`noted ${id}`);
+  }
+
+  @Ask() tag(id: string, name: string): { names: string[] } {
+    const found = this.tags.getOrInsert(id, { names: [] });
+    found.names.push(name);
+    return found;
+  }
+
+  @Ask() lobby(): { id: string; seats: number }[] {
+    return [...this.#rooms.values()].map((room) => ({ id: room.id, seats: room.seats.length }));
+  }
+
+  @Ask() summarise(id: string): Summary {
+    const summary = new Summary();
+    summary.size = this.#rooms.get(id)?.seats.length ?? -1;
+    return summary;
+  }
+
+  @Ask() count(): number {
+    return this.#rooms.size;
+  }
+
+  @Ask() busiest(limit: number): [string, number][] {
+    return Object.entries(this.moves)
+      .sort((a, b) => b[1] - a[1])
+      .slice(0, limit);
+  }
+
+  @Ask() closeEmpty(): void {
+    for (const [id, room] of this.#rooms) if (room.seats.length === 0) this.#rooms.delete(id);
+  }
+}

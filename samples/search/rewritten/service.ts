@@ -18,7 +18,48 @@ const services: BuiltServices = {
   routing,
   schema,
   sources: schema.sources,
+  // prettier-ignore
+  plain: {
+    Search: {
+      role: Search,
+      keyed: ["indexes", "sizes"],
+      parameters: [],
+      methods: {
+        add: {
+          parameters: [
+            {name: "workspace", schema: {kind: "string"}},
+            {
+              name: "document",
+              schema: {
+                kind: "object",
+                properties: [
+                  {name: "id", schema: {kind: "string"}},
+                  {name: "title", schema: {kind: "string"}},
+                  {name: "text", schema: {kind: "string"}}
+                ]
+              }
+            }
+          ],
+          route: {kind: "key", key: {path: ["workspace"]}}
+        },
+        search: {
+          parameters: [
+            {name: "workspace", schema: {kind: "string"}},
+            {name: "query", schema: {kind: "string"}},
+            {name: "fuzzy", schema: {kind: "boolean"}}
+          ],
+          route: {kind: "key", key: {path: ["workspace"]}}
+        },
+        stats: {parameters: [], route: {kind: "gather", fields: {sizes: "entries"}}}
+      },
+      definitions: {},
+      ports: [],
+      constants: [],
+      sinks: [],
+      classes: [DuplicateDocument]
+    }
+  },
 };
 
 export default services;
-// riven checksum aea4034d
+// riven checksum 86594b06

@@ -20,7 +20,41 @@ const services: BuiltServices = {
   routing,
   schema,
   sources: schema.sources,
+  // prettier-ignore
+  plain: {
+    Tickets: {
+      role: Tickets,
+      keyed: ["counts", "cards"],
+      parameters: [
+        {
+          name: "settings",
+          schema: {kind: "object", properties: [{name: "secret", schema: {kind: "typedArray", name: "Uint8Array"}}]}
+        }
+      ],
+      methods: {
+        next: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
+        punched: {
+          parameters: [
+            {name: "name", schema: {kind: "string"}},
+            {name: "blank", schema: {kind: "typedArray", name: "Uint8Array"}}
+          ],
+          route: {kind: "key", key: {path: ["name"]}}
+        },
+        signed: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
+        approved: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
+        approvedAtOnce: {
+          parameters: [{name: "name", schema: {kind: "string"}}],
+          route: {kind: "key", key: {path: ["name"]}}
+        }
+      },
+      definitions: {},
+      ports: ["clerk"],
+      constants: [{name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", value: FIRST_TICKET}],
+      sinks: [],
+      classes: [Overdrawn]
+    }
+  },
 };
 
 export default services;
-// riven checksum 85a0c18a
+// riven checksum d1dd4a35

@@ -14,7 +14,23 @@ const services: BuiltServices = {
   routing,
   schema,
   sources: schema.sources,
+  // prettier-ignore
+  plain: {
+    Visits: {
+      role: Visits,
+      keyed: ["counts"],
+      parameters: [],
+      methods: {
+        count: {parameters: [{name: "page", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["page"]}}}
+      },
+      definitions: {},
+      ports: [],
+      constants: [],
+      sinks: [],
+      classes: []
+    }
+  },
 };
 
 export default services;
-// riven checksum 6f1faef4
+// riven checksum 2114bd7a

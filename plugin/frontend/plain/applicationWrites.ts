@@ -3,9 +3,9 @@ import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
-import { isAccess, isStatic } from "../desugar/nodes.ts";
+import { isStatic } from "../desugar/nodes.ts";
 import { importersOf, openModules } from "../settings/applicationModules.ts";
-import { isAssigned, unwrapped } from "../syntax/references.ts";
+import { isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import type { Facts } from "./facts.ts";
@@ -55,15 +55,7 @@ export function findApplicationWrites(facts: Facts, { compared }: TopLevels): re
         ? variable === twin
         : kind === "write" && [...written].some((object) => object.phase === "load" && objects.has(object)),
     );
-    const namesIt = (node: ts.Node): boolean => {
-      if (ts.isIdentifier(node)) return scopes.meaningOf(node) === twin;
-      return (
-        (isAccess(node) || (ts.isCallExpression(node) && isAccess(node.expression))) &&
-        !ts.isCallExpression(node.expression) &&
-        namesIt(unwrapped(node.expression))
-      );
-    };
-    const certain = writes.find(({ node }) => namesIt(node));
+    const certain = writes.find(({ node }) => scopes.isPathFrom(node, twin));
     const write = certain ?? writes[0];
     if (write === undefined) return [];
     const diagnostic = createDiagnostic(

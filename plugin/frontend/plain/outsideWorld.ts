@@ -58,8 +58,9 @@ export function checkEffects(facts: Facts, signatures: Signatures, isWhole: bool
   const { open, classes, role } = facts.service;
   const { checker } = open;
   const operandsOf = (node: ts.Node): readonly ts.Expression[] => (ts.isCallExpression(node) ? node.arguments : []);
-  for (const { node } of facts.effects("send", "call"))
-    for (const operand of operandsOf(node))
+  for (const { node, objects } of facts.effects("send", "call"))
+    // In `setTimeout(notify)`, the argument is what is called.
+    for (const operand of operandsOf(node).filter((one) => !facts.valuesOf(one).some((value) => objects.has(value))))
       signatures.checkCopy(checker.getTypeAtLocation(operand), "this argument", operand);
   for (const { node, objects } of facts.effects("sink", "call"))
     for (const operand of objects.size > 0 ? operandsOf(node) : [])

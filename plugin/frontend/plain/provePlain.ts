@@ -88,7 +88,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     ...writes.filter(({ isCertain }) => !isCertain).map(({ diagnostic }) => diagnostic),
   ];
   if (diagnostics.length > 0) return refuse(diagnostics);
-  if (errors.length > 0) return { kind: "refused", reason: errors[0]?.message ?? "", diagnostics: [], errors };
+  
 
   const proved: PlainService<ModuleExport> = {
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },

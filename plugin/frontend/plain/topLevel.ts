@@ -80,6 +80,10 @@ export class TopLevels {
     for (const effect of facts.effects("name", "call", "construct", "pure"))
       if (effect.variable !== undefined) cached(mentions, effect.variable, () => []).push(effect);
     for (const one of facts.service.classes) cached(mentions, one, () => []);
+    // A class inherits the static fields of its base.
+    for (const declaration of mentions.keys())
+      for (const value of facts.topLevelValues(declaration).filter(({ kind }) => kind === "function"))
+        for (const base of facts.classesOf(value)) if (ts.isSourceFile(base.parent)) cached(mentions, base, () => []);
     this.variables = [...mentions].map(([declaration, effects]) => {
       const values = facts.topLevelValues(declaration);
       return {
@@ -145,13 +149,20 @@ export class TopLevels {
         isLiteral(field.initializer) && (ts.getCombinedModifierFlags(field) & ts.ModifierFlags.Readonly) !== 0;
       return fields.filter((field) => !isWrittenOut(field) && codeOf(field) === undefined && !isFixed(heldBy(field)));
     }
-    if (ts.isFunctionDeclaration(declaration) || ts.isEnumDeclaration(declaration) || isFixed(values)) return [];
+    if (ts.isEnumDeclaration(declaration)) {
+      const { checker } = this.facts.service.open;
+      return declaration.members.filter((member) => checker.getConstantValue(member) === undefined);
+    }
+    const isCode = codeOf(declaration) !== undefined;
+    const isExtended = ({ objects }: Effect): boolean => values.some((value) => objects.has(value));
+    if (isCode && this.facts.effects("write", "load").some(isExtended)) return [declaration];
+    if (ts.isFunctionDeclaration(declaration) || isFixed(values)) return [];
     if (ts.isExportAssignment(declaration))
       return isLiteral(declaration.expression) || ts.isFunctionLike(declaration.expression)
         ? []
         : [declaration.expression];
     const isConstant = ts.isVariableDeclaration(declaration) && (declaration.parent.flags & ts.NodeFlags.Const) !== 0;
-    return isConstant && (isLiteral(declaration.initializer) || codeOf(declaration) !== undefined) ? [] : [declaration];
+    return isConstant && (isLiteral(declaration.initializer) || isCode) ? [] : [declaration];
   }
 
   /** Says how generated code reaches a variable. */

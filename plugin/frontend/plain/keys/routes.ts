@@ -7,6 +7,7 @@ import { optionOf } from "../../syntax/riven/decoratorOf.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { memberType } from "../../types/ownClasses.ts";
 import type { Facts, Parameters } from "../facts.ts";
+import { ARGUMENT } from "../pointsTo/evaluate.ts";
 import type { Problems } from "../problems.ts";
 import { codeOf, isCode, type Code } from "../serviceClass.ts";
 import type { Signatures } from "../signatures.ts";
@@ -53,10 +54,8 @@ export class Routes {
     const timers = this.#timers().map((code) => walk("", code));
     this.#terms.uses.push(...[...methods, ...timers].flatMap(({ uses }) => uses));
     // A second key is the most telling cause, and each field gets one diagnostic.
-    const [byKey, others] = [true, false].map((isKeyed) =>
-      methods.filter(({ uses }) => uses.some(({ kind }) => kind === "key") === isKeyed),
-    );
-    for (const method of [...(byKey ?? []), ...(others ?? [])]) {
+    const usesKey = ({ uses }: Walked): number => Number(uses.some(({ kind }) => kind === "key"));
+    for (const method of methods.toSorted((a, b) => usesKey(b) - usesKey(a))) {
       const results = this.#terms.resultsOf(method.code, method.scope).filter(({ kind }) => kind !== "nullish");
       const returnsState = results.length > 0 && results.every(({ kind }) => kind === "entry" || kind === "part");
       this.methods.set(method.name, { route: this.#route(method), returnsState });
@@ -214,12 +213,14 @@ export class Routes {
   #spanningRoute({ name, code, scope }: Walked, uses: readonly FieldUse[]): PlainRoute | undefined {
     const { checker } = this.facts.service.open;
     const isAsync = (ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async) !== 0;
-    const isEach = (): boolean =>
-      this.#isSynchronous(code) && ts.isBlock(code.body) && this.#spanning.isEach(code, scope);
+    const effects = this.facts.effectsOf(code);
+    const throws = effects.some(({ kind }) => kind === "throw");
+    const isEach = (): boolean => this.#isSynchronous(code) && !(isAsync && throws) && this.#spanning.isEach(code, scope);
     if (!this.#isReading(code)) return isEach() ? { kind: "each" } : undefined;
     const result = memberType(this.facts.service.node, name, checker)?.getCallSignatures()[0]?.getReturnType();
-    const field =
-      !isAsync && result && checker.isArrayType(result) ? this.#spanning.concatenatedField(code, scope) : undefined;
+    // The method runs once for each entry, and so not at all if there is none.
+    const changesArgument = effects.some(({ kind, objects }) => kind === "write" && [...objects].some(({ name }) => name === ARGUMENT));
+    const field = !isAsync && !throws && !changesArgument && result && checker.isArrayType(result) ? this.#spanning.concatenatedField(code, scope) : undefined;
     if (field !== undefined) return { kind: "concatenate", field };
     const order: readonly Gathered[] = ["size", "keys", "entries"];
     const fields: { [field: string]: Gathered } = {};
@@ -228,8 +229,10 @@ export class Routes {
       const needed = use.kind === "size" ? "size" : use.kind === "keys" || isSet ? "keys" : "entries";
       if (order.indexOf(needed) >= order.indexOf(lookUp(fields, use.field) ?? "size")) fields[use.field] = needed;
     }
+    // A package might change the copies.
+    const isForeign = effects.some(({ kind }) => kind === "foreign") && this.facts.service.options.has("isolated");
     const isCopyable = Object.entries(fields).every(
-      ([one, needed]) => needed !== "entries" || this.#hasCopyableEntries(one),
+      ([one, needed]) => needed !== "entries" || (!isForeign && this.#hasCopyableEntries(one)),
     );
     if (isCopyable) return { kind: "gather", fields };
     return isEach() ? { kind: "each" } : undefined;

@@ -91,9 +91,11 @@ export class Spanning {
     const own = printKey([{ kind: "visited", loop: iteration.loop }]);
     const uses = search.usesIn(loop, scope).filter(({ node, kind }) => node !== iteration.loop && kind !== "alias");
     if (!uses.every((use) => use.kind === "key" && printKey(terms.termsOf(use.key, use.scope)) === own)) return false;
-    // An entry that is stored during the loop would be visited again, and would take its place in the order from the thread.
+    // The entries that one call inserts on several threads would have no order.
     if (uses.some((use) => use.kind === "key" && use.stored !== undefined && use.field !== iteration.field))
       return false;
+    const writes = uses.filter((use) => use.kind === "key").filter((use) => use.writes);
+    if (writes.some(({ stored }) => stored === undefined) && writes.some(({ stored }) => stored !== undefined) && iteration.loop !== loopSourceOf(loop)) return false;
     const direct = nodesIn(loop, (node) => !ts.isFunctionLike(node));
     const leaves = (node: ts.Node): boolean => {
       if (ts.isBreakOrContinueStatement(node) && node.label !== undefined) return true;
@@ -184,6 +186,12 @@ export class Spanning {
       return isElementwise(first) ? this.#pipelineOf(callee.expression, scope) : undefined;
     return this.terms.iterationOf(node, scope);
   }
+}
+
+/** A loop over a copy may delete an entry and store it again. One over the field itself would then never end. */
+function loopSourceOf(loop: ts.Node): ts.Node | undefined {
+  const source = ts.isForOfStatement(loop) ? loop.expression : ts.isCallExpression(loop) ? loop.expression : undefined;
+  return source && ts.isCallExpression(loop) && isAccess(source) ? source.expression : source;
 }
 
 function isAppending({ parent }: ts.Node): boolean {

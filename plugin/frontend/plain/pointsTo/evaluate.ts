@@ -12,6 +12,7 @@ import {
   thisContainer,
 } from "../../desugar/nodes.ts";
 import { isAssignmentOperator, isWrapper, unwrapped } from "../../syntax/references.ts";
+import { isScalar } from "../../types/typeKinds.ts";
 import { cellOf, ELEMENTS, PROTOTYPE, union, type Call, type Frame, type HeapObject, type Values } from "./heap.ts";
 import { copyProperties, promiseOf } from "./library.ts";
 import { callBuiltin, callMethod, STICKY } from "./methods.ts";
@@ -57,6 +58,7 @@ export class PointsTo {
   readonly decorators = new Set<ts.Decorator>();
   /** The work that is left, in nodes. */
   #budget = 30_000_000;
+  readonly #primitives = new Map<ts.Node, boolean>();
   readonly #tasks = new Map<Frame, () => void>();
 
   /**
@@ -144,7 +146,7 @@ export class PointsTo {
   #valuesOf(node: ts.Node): Values {
     const { heap } = this;
     if (ts.isIdentifier(node)) return this.variables.read(node);
-    if (isAccess(node)) return heap.read(this.#receiver(node), accessedName(node), node);
+    if (isAccess(node)) return this.#unlessPrimitive(heap.read(this.#receiver(node), accessedName(node), node), node);
     if (ts.isCallExpression(node) || ts.isNewExpression(node))
       return this.#call(node, node.expression, node.arguments ?? []);
     if (ts.isBinaryExpression(node)) return this.#binary(node);
@@ -196,6 +198,14 @@ export class PointsTo {
     }
     this.#execute(node);
     return [];
+  }
+
+  /** Shared data also stands for its primitives, which would seem to be shared wherever they are stored. */
+  #unlessPrimitive(values: Values, node: ts.Node): Values {
+    const { checker, frame } = this.heap;
+    const isShared = ({ kind, phase }: HeapObject): boolean => (kind === "data" || kind === "foreign") && (phase === "load" || phase === "construct");
+    if ((frame.phase !== "call" && frame.phase !== "construct") || !values.some(isShared)) return values;
+    return cached(this.#primitives, node, () => isScalar(checker.getTypeAtLocation(node))) ? [] : values;
   }
 
   #execute(node: ts.Node): void {

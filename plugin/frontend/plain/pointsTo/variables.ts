@@ -2,8 +2,9 @@
 import { ts } from "ts-morph";
 import { cached } from "../../../model/lookUp.ts";
 import { variableSymbol, projectFile } from "../../desugar/modules.ts";
-import { hasModifier } from "../../desugar/nodes.ts";
+import { hasModifier, isAccess } from "../../desugar/nodes.ts";
 import { specifierAround } from "../../inPlace/foreignNames.ts";
+import { isWrapper } from "../../syntax/references.ts";
 import { cellOf, createFrame, type Frame, type Values } from "./heap.ts";
 import { Library } from "./library.ts";
 import type { Operations } from "./operations.ts";
@@ -75,6 +76,13 @@ export class Variables {
     const file = symbol.declarations?.[0]?.getSourceFile();
     const isOfPackage = file === undefined || file.isDeclarationFile || file.fileName.includes("/node_modules/");
     return isOfPackage ? `${symbol.name}:` : this.#resolve(symbol, symbol.name);
+  }
+
+  /** Tests whether a write names a variable, as `list.push(x)` and `table.rows[0] = x` do. */
+  isPathFrom(write: ts.Node, variable: ts.Node): boolean {
+    const start = (node: ts.Node): ts.Node => (isAccess(node) || isWrapper(node) ? start(node.expression) : node);
+    const name = start(ts.isCallExpression(write) && isAccess(write.expression) ? write.expression : write);
+    return ts.isIdentifier(name) && this.meaningOf(name) === variable;
   }
 
   read(name: ts.Identifier): Values {

@@ -6,13 +6,14 @@ import { isErrorType } from "../syntax/plainData.ts";
 import { isCallableType, isScalar } from "../types/typeKinds.ts";
 import type { Facts } from "./facts.ts";
 import { encloses } from "./keys/uses.ts";
+import type { HeapObject } from "./pointsTo/heap.ts";
 import type { Problems } from "./problems.ts";
 import type { Unread } from "./sharedState.ts";
 import type { Signatures } from "./signatures.ts";
 import type { TopLevels } from "./topLevel.ts";
 
 /** Lists the uses of packages, of native I/O and of whatever else has no model. */
-export function foreignUses(facts: Facts, { forwarded }: TopLevels): readonly Unread[] {
+export function foreignUses(facts: Facts, { forwarded, opaque }: TopLevels): readonly Unread[] {
   const { checker } = facts.service.open;
   /** Creating an error, testing a class and reading an enum or a literal constant reach no state. */
   const isHarmless = (node: ts.Node): boolean => {
@@ -34,9 +35,11 @@ export function foreignUses(facts: Facts, { forwarded }: TopLevels): readonly Un
     const type = checker.getTypeAtLocation(node);
     return isScalar(type) && type.isLiteral();
   };
+  const isListed = (node: ts.Node): boolean =>
+    [...opaque].some(({ declaration }) => facts.pointsTo.variables.isPathFrom(node, declaration));
   const uses = facts
     .effects("foreign", "construct", "call")
-    .filter(({ node }) => !forwarded.has(node) && !isHarmless(node));
+    .filter(({ node }) => !forwarded.has(node) && !isListed(node) && !isHarmless(node));
   return uses.map(({ node, name = "" }) => ({ what: name.includes(" ") ? name : `\`${name}\``, node }));
 }
 
@@ -89,6 +92,14 @@ export function checkEffects(facts: Facts, signatures: Signatures, isWhole: bool
         help: "call the code of the decorator in the method.",
       });
   if (isWhole) return;
+  const isPrototype = ({ kind, node, declared }: HeapObject): boolean =>
+    kind === "object" && declared !== undefined && classes.some((one) => one === node);
+  for (const { node, objects } of facts.effects("write", "load", "construct"))
+    if ([...objects].some(isPrototype))
+      problems.report(node, "RVN315", `the prototype of \`${role.name}\` is changed`, node, {
+        label: "this may replace a method",
+        help: "declare the method in the class, or in a base class.",
+      });
   const sinks = facts
     .effects("sink", "construct")
     .filter(({ objects }) => [...objects].some(({ phase, name }) => phase === "load" && name === "sink"));

@@ -63,7 +63,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   if (cause !== undefined && (base === undefined ? changed.size > 2 * facts.keyed.size : facts.keyed.size === 0))
     return refuse([reportEntity(service, parameters, cause, unread.length > 0 || base !== undefined)]);
   if (base !== undefined)
-    problems.report(base, "RVN138", `\`${role.name}\` extends a class that Riven does not read`, base, {
+    problems.report(base, "RVN315", `\`${role.name}\` extends a class that Riven does not read`, base, {
       label: "all keys share the state of this class",
       help: "extend only `EventEmitter`, or a class of the project.",
     });
@@ -88,7 +88,6 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     ...writes.filter(({ isCertain }) => !isCertain).map(({ diagnostic }) => diagnostic),
   ];
   if (diagnostics.length > 0) return refuse(diagnostics);
-  
 
   const proved: PlainService<ModuleExport> = {
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },

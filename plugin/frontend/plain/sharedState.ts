@@ -15,10 +15,12 @@ export function changedFields(facts: Facts): ReadonlyMap<string, ts.Node> {
   const changed = new Map<string, ts.Node>();
   const add = (name: string, node: ts.Node): void => void (changed.has(name) || changed.set(name, node));
   const others = [...facts.service.members.keys()].filter((name) => !facts.keyed.has(name));
-  const held = others.map((name) => [name, reachableFrom(facts.fieldValues(name), (object) => !facts.isService(object))] as const);
+  const held = others.map(
+    (name) => [name, reachableFrom(facts.fieldValues(name), (object) => !facts.isService(object))] as const,
+  );
   const keyed = new Set([...facts.keyed.values()].map(({ value }) => value));
   const holderOf = (object: HeapObject): string | undefined => held.find(([, objects]) => objects.has(object))?.[0];
-  for (const { node, name = "this", objects } of facts.effects("write", "call"))
+  for (const { node, name = "this", objects } of facts.effects("write", "call", "pure", "outside"))
     for (const object of objects) {
       const isShared = object.phase === "construct" || (object.phase === "pure" && holderOf(object) !== undefined);
       if (!isShared || keyed.has(object.node)) continue;
@@ -26,11 +28,12 @@ export function changedFields(facts: Facts): ReadonlyMap<string, ts.Node> {
       // The search for uses reports what happens to a keyed field, and to the base class.
       else if (!facts.keyed.has(name) && isAccess(node)) add(name, node);
     }
-  for (const { node, name, variable } of facts.effects("assign", "call"))
+  for (const { node, name, variable } of facts.effects("assign", "call", "pure", "outside"))
     if (name === "construct" && variable !== undefined) add(nameOfVariable(variable), node);
   // What settles a promise of the constructor runs on each thread, and counts as a call.
   for (const [name, objects] of held)
-    for (const object of objects) if (object.name === "Promise") add(name, facts.service.members.get(name)?.[0] ?? object.node);
+    for (const object of objects)
+      if (object.name === "Promise") add(name, facts.service.members.get(name)?.[0] ?? object.node);
   // Any use of an object of a package may change it.
   for (const [node, values] of facts.pointsTo.heap.values) {
     const object = [...values].find(({ kind, phase }) => kind === "foreign" && phase === "construct");
@@ -55,7 +58,11 @@ export interface Unread {
 }
 
 /** Reports the changes of modules, and returns the closures and instances whose state is not followed. */
-export function checkModules(facts: Facts, { variables, opaque, compared }: TopLevels, problems: Problems): readonly Unread[] {
+export function checkModules(
+  facts: Facts,
+  { variables, opaque, compared }: TopLevels,
+  problems: Problems,
+): readonly Unread[] {
   const { root } = facts.service.open;
   const report = (name: string, node: ts.Node, declaration: ts.Node | undefined, isByCall: boolean): void =>
     problems.report(declaration ?? name, "RVN108", `\`${name}\` may change after its module has loaded`, node, {
@@ -72,7 +79,9 @@ export function checkModules(facts: Facts, { variables, opaque, compared }: TopL
         ? "keep this state in the entry of each key, or change a copy."
         : "pass the value to the service, as an argument.",
     });
-  const captures = facts.effects("capture", "call", "construct").filter(({ name }) => name === "load" || name === "outside");
+  const captures = facts
+    .effects("capture", "call", "construct")
+    .filter(({ name }) => name === "load" || name === "outside");
   const instances = [...opaque].flatMap(({ objects }) =>
     [...objects].filter((one) => isInstance(one) || one.kind === "foreign"),
   );
@@ -88,7 +97,11 @@ export function checkModules(facts: Facts, { variables, opaque, compared }: TopL
     })),
   ];
   for (const { node, objects } of facts.effects("write", "load"))
-    if ([...objects].some(({ kind, name = "" }) => kind === "library" || (kind === "foreign" && /^[A-Z]\w*\.prototype/.test(name))))
+    if (
+      [...objects].some(
+        ({ kind, name = "" }) => kind === "library" || (kind === "foreign" && /^[A-Z]\w*\.prototype/.test(name)),
+      )
+    )
       unread.push({ what: "a changed built-in", node });
   // A write through an alias may be an artefact of the analysis. If it is real, the frozen object makes it throw.
   const isPromised = facts.service.options.has("isolated");
@@ -98,17 +111,24 @@ export function checkModules(facts: Facts, { variables, opaque, compared }: TopL
     for (const { node, name, variable = node } of facts.effects("assign", phase)) {
       const isNamed = variables.some(({ declaration }) => declaration === variable);
       const isCaptured = captures.some((capture) => capture.variable === variable);
- if ((name !== "load" && name !== "outside") || (!isByCall && !isNamed && !isCaptured)) continue;
+      if ((name !== "load" && name !== "outside") || (!isByCall && !isNamed && !isCaptured)) continue;
       if (ts.isSourceFile(ownerOf(variable))) report(nameOfVariable(variable), node, variable, isByCall);
       else unread.push({ what: `the module's closure over \`${nameOfVariable(variable)}\``, node });
     }
     for (const { node, objects } of facts.effects("write", phase))
       for (const object of objects) {
-        if (object.phase === phase || object.phase === "call" || object.phase === "construct" || hidden.has(object)) continue;
+        if (object.phase === phase || object.phase === "call" || object.phase === "construct" || hidden.has(object))
+          continue;
         const holder = variables.find((variable) => variable.objects.has(object));
         if (holder === undefined) {
           if (isByCall && object.phase !== "pure") report(object.name ?? "an object", node, undefined, true);
-        } else if (isByCall && isPromised && isFreezable(object) && compared.includes(holder) && !facts.pointsTo.variables.isPathFrom(node, holder.declaration))
+        } else if (
+          isByCall &&
+          isPromised &&
+          isFreezable(object) &&
+          compared.includes(holder) &&
+          !facts.pointsTo.variables.isPathFrom(node, holder.declaration)
+        )
           unread.push({ what: `an alias of the frozen \`${holder.name}\``, node });
         else report(holder.name, node, holder.declaration, isByCall);
       }

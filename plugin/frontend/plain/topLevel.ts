@@ -5,13 +5,13 @@ import type { PlainSink, TopLevel } from "../../../decorators/plainService.ts";
 import { cached } from "../../model/lookUp.ts";
 import type { ModuleExport } from "../../model/plainVerdict.ts";
 import { isPlainData } from "../ahead/topLevelValues.ts";
-import { isStatic } from "../desugar/nodes.ts";
+import { baseOf, isStatic } from "../desugar/nodes.ts";
 import { valueExports } from "../syntax/declarationOf.ts";
 import { callOf, unwrapped } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import type { Facts } from "./facts.ts";
-import { isDropped } from "./keys/uses.ts";
+import { encloses, isDropped } from "./keys/uses.ts";
 import { PROTOTYPE, reachableFrom, type Effect, type HeapObject } from "./pointsTo/heap.ts";
 import type { Problems } from "./problems.ts";
 import { codeOf } from "./serviceClass.ts";
@@ -27,9 +27,9 @@ export interface Variable {
 }
 
 /** The results of the library that the threads can neither compare nor need to. */
-const STATELESS = /^(?:RegExp|TextEncoder|TextDecoder|Intl\.|Symbol)/;
+const STATELESS = /^(?:TextEncoder|TextDecoder|Intl\.|Symbol)/;
 /** Those that may hide a secret or a position. */
-const HIDING = /^(?:crypto:|zlib:|string_decoder:|AbortController|Iterator|Promise|Timeout|events:)/;
+const HIDING = /^(?:crypto:|zlib:|string_decoder:|URL|AbortController|Iterator|Promise|Timeout|events:)/;
 
 export function nameOfVariable(declaration: ts.Node): string {
   return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText() ?? "default";
@@ -102,6 +102,8 @@ export class TopLevels {
     const { checker } = facts.service.open;
     const { declaration, mentions, values, objects } = variable;
     const holders = this.#holdersIn(variable);
+    const base = ts.isClassDeclaration(declaration) ? baseOf(declaration) : undefined;
+    if (base !== undefined && this.#draws(base)) this.opaque.add(variable);
     if (holders.length === 0) return;
     const isWritten = (phase: "call" | "pure"): boolean =>
       facts.effects("write", phase).some((effect) => [...effect.objects].some((object) => objects.has(object))) ||
@@ -128,9 +130,19 @@ export class TopLevels {
     const hidesStatics = holders.some(
       (holder) => ts.isPropertyDeclaration(holder) && ts.isPrivateIdentifier(holder.name),
     );
-    if (isChanging || hidesStatics || instances.some(hasPrivateNames) || (all.some(isHiding) && !isData())) {
+    // The threads compare neither code nor what a proxy would answer.
+    const isDrawn =
+      (all.some(({ kind }) => kind === "function") && this.#draws(declaration)) ||
+      all.some(({ name }) => name === "Proxy");
+    if (isDrawn || isChanging || hidesStatics || instances.some(hasPrivateNames) || (all.some(isHiding) && !isData())) {
       if (!values.every(({ kind }) => kind === "foreign") || !this.#forward(variable)) this.opaque.add(variable);
     } else this.#addConstant(variable);
+  }
+
+  #draws(code: ts.Node): boolean {
+    return [...this.facts.effects("draw", "load"), ...this.facts.effects("clock", "load")].some(({ node }) =>
+      encloses(code, node),
+    );
   }
 
   /** Lists the variable, or the static fields of the class, whose values may differ between threads. */

@@ -122,7 +122,7 @@ export class Routes {
         help: "pass the data that the other code needs, or an arrow function that calls a method with the key.",
       });
     else if (kind === "inherited")
-      this.problems.report(node, "RVN138", `\`${name}\` uses a member of its base class`, node, {
+      this.problems.report(node, "RVN196", `\`${name}\` uses a member of its base class`, node, {
         label: "the listeners are on the application's thread",
         help: "only call `this.emit(…)`, and ignore its result. Add listeners in the application.",
       });
@@ -215,12 +215,18 @@ export class Routes {
     const isAsync = (ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async) !== 0;
     const effects = this.facts.effectsOf(code);
     const throws = effects.some(({ kind }) => kind === "throw");
-    const isEach = (): boolean => this.#isSynchronous(code) && !(isAsync && throws) && this.#spanning.isEach(code, scope);
+    const isEach = (): boolean =>
+      this.#isSynchronous(code) && !(isAsync && throws) && this.#spanning.isEach(code, scope);
     if (!this.#isReading(code)) return isEach() ? { kind: "each" } : undefined;
     const result = memberType(this.facts.service.node, name, checker)?.getCallSignatures()[0]?.getReturnType();
     // The method runs once for each entry, and so not at all if there is none.
-    const changesArgument = effects.some(({ kind, objects }) => kind === "write" && [...objects].some(({ name }) => name === ARGUMENT));
-    const field = !isAsync && !throws && !changesArgument && result && checker.isArrayType(result) ? this.#spanning.concatenatedField(code, scope) : undefined;
+    const changesArgument = effects.some(
+      ({ kind, objects }) => kind === "write" && [...objects].some(({ name }) => name === ARGUMENT),
+    );
+    const field =
+      !isAsync && !throws && !changesArgument && result && checker.isArrayType(result)
+        ? this.#spanning.concatenatedField(code, scope)
+        : undefined;
     if (field !== undefined) return { kind: "concatenate", field };
     const order: readonly Gathered[] = ["size", "keys", "entries"];
     const fields: { [field: string]: Gathered } = {};

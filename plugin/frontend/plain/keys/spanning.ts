@@ -95,7 +95,12 @@ export class Spanning {
     if (uses.some((use) => use.kind === "key" && use.stored !== undefined && use.field !== iteration.field))
       return false;
     const writes = uses.filter((use) => use.kind === "key").filter((use) => use.writes);
-    if (writes.some(({ stored }) => stored === undefined) && writes.some(({ stored }) => stored !== undefined) && iteration.loop !== loopSourceOf(loop)) return false;
+    if (
+      writes.some(({ stored }) => stored === undefined) &&
+      writes.some(({ stored }) => stored !== undefined) &&
+      iteration.loop !== loopSourceOf(loop)
+    )
+      return false;
     const direct = nodesIn(loop, (node) => !ts.isFunctionLike(node));
     const leaves = (node: ts.Node): boolean => {
       if (ts.isBreakOrContinueStatement(node) && node.label !== undefined) return true;

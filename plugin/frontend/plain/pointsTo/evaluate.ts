@@ -117,7 +117,8 @@ export class PointsTo {
       if (asteriskToken !== undefined) heap.add(cellOf(frame, "result"), [heap.collect(node, "Iterator", [])]);
       else if (hasModifier(node, Kind.AsyncKeyword)) heap.add(cellOf(frame, "result"), promiseOf(heap, node, []));
       this.#return(this.evaluate(body));
-    } else this.#children(node);
+    } else if (ts.isExpression(node)) heap.escape(this.evaluate(node), node);
+    else this.#children(node);
   }
 
   #return(values: Values): void {
@@ -203,7 +204,8 @@ export class PointsTo {
   /** Shared data also stands for its primitives, which would seem to be shared wherever they are stored. */
   #unlessPrimitive(values: Values, node: ts.Node): Values {
     const { checker, frame } = this.heap;
-    const isShared = ({ kind, phase }: HeapObject): boolean => (kind === "data" || kind === "foreign") && (phase === "load" || phase === "construct");
+    const isShared = ({ kind, phase }: HeapObject): boolean =>
+      (kind === "data" || kind === "foreign") && (phase === "load" || phase === "construct");
     if ((frame.phase !== "call" && frame.phase !== "construct") || !values.some(isShared)) return values;
     return cached(this.#primitives, node, () => isScalar(checker.getTypeAtLocation(node))) ? [] : values;
   }
@@ -295,8 +297,10 @@ export class PointsTo {
       return union(results, inherited ? callBuiltin(heap, accessedName(callee) ?? "", callee, { ...call, self }) : []);
     }
     const callees = this.evaluate(callee);
-    // What a sink wraps is not part of the service.
-    const call = this.#operands(node, callees.some(({ name }) => name === "riven:.sink") ? [] : operands);
+    // What a sink wraps is not part of the service, and must only leave its state alone.
+    const wrapped = callees.some(({ name }) => name === "riven:.sink") ? operands[0] : undefined;
+    if (wrapped !== undefined) heap.invoke(wrapped, heap.frame, { node, self: [], operands: [] }, "outside");
+    const call = this.#operands(node, wrapped === undefined ? operands : []);
     return ts.isNewExpression(node) ? heap.construct(callees, call) : heap.call(callees, call);
   }
 
@@ -311,6 +315,10 @@ export class PointsTo {
     if (isAssignmentOperator(kind)) this.#assign(node.left, CHOOSING_ASSIGNMENTS.has(kind) ? right : []);
     if (kind === Kind.InstanceOfKeyword && left.some(({ name }) => name === ARGUMENT))
       this.heap.record("test", node, right);
+    if (kind === Kind.InstanceOfKeyword) {
+      const classes = right.filter((one) => one.kind === "function" || one.kind === "object");
+      this.heap.call(this.heap.read(classes, SYMBOLS, node), { node, self: classes, operands: [left] });
+    }
     if (kind === Kind.AmpersandAmpersandToken || kind === Kind.CommaToken) return right;
     return CHOOSING.has(kind) || CHOOSING_ASSIGNMENTS.has(kind) ? union(left, right) : [];
   }
@@ -464,6 +472,13 @@ export class PointsTo {
         if (!this.#onlyDescribes(decorator.expression)) {
           this.decorators.add(decorator);
           heap.store(made, DECORATED, [made]);
+          // A decorator may schedule the method.
+          if (ts.isMethodDeclaration(decorated))
+            heap.defer([this.#function(decorated)], {
+              node: decorator,
+              self: isStatic(decorated) ? [made] : [],
+              operands: [],
+            });
         }
     if (this.isCalled(node)) {
       const self = heap.construct([made], { node, self: [], operands: [] });

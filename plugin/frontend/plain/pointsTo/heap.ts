@@ -99,10 +99,14 @@ export function createFrame(node: ts.Node, phase: Phase, parent: Frame | undefin
 }
 
 /** Lists the objects that some objects hold at any depth, and those objects. Prototypes and closures are not entered. */
-export function reachableFrom(roots: Iterable<HeapObject>, isEntered: (object: HeapObject) => boolean = () => true): ReadonlySet<HeapObject> {
+export function reachableFrom(
+  roots: Iterable<HeapObject>,
+  isEntered: (object: HeapObject) => boolean = () => true,
+): ReadonlySet<HeapObject> {
   const found = new Set(roots);
   for (const object of found)
-    for (const [name, { values }] of object.cells) if (name !== PROTOTYPE) for (const value of values) if (isEntered(value)) found.add(value);
+    for (const [name, { values }] of object.cells)
+      if (name !== PROTOTYPE) for (const value of values) if (isEntered(value)) found.add(value);
   return found;
 }
 

@@ -4,7 +4,7 @@ import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
 import { cached } from "../../../model/lookUp.ts";
 import { isScalar, membersOf } from "../../types/typeKinds.ts";
 import { ELEMENTS, KEYS, PROTOTYPE, union, type Call, type HeapObject, type Values } from "./heap.ts";
-import type { Operations } from "./operations.ts";
+import { GETTER, type Operations } from "./operations.ts";
 
 type Model = (heap: Operations, call: Call, name: string) => Values;
 
@@ -39,7 +39,7 @@ const COMPUTING = new Set([
 /** The members of those that keep something in the process. */
 const STATEFUL = /^(?:crypto:\.set|console\.(?:count|time|group)|URL\.\w+ObjectURL|RegExp\.(?!escape|prototype))/;
 const ERRORS = /^(?:(?:Aggregate|Eval|Range|Reference|Syntax|Type|URI)?Error|DOMException)(?:$|\.)/;
-const DRAWS = /^(?:Math\.random|crypto:.*(?:[rR]andom|generate).*)$/;
+const DRAWS = /^(?:Math\.random|crypto:.*(?:[rR]andom|generate|[sS]ign|Encrypt|ECDH|DiffieHellman).*)$/;
 const CLOCKS = /^(?:Date\.now|performance\.now|process\.hrtime.*)$/;
 const FILLS = /^(?:crypto:\.(?:getRandomValues|randomFill(?:Sync)?)|Error\.captureStackTrace)$/;
 const VIEWS = new Set(["Buffer.from", "DataView", ...TYPED_ARRAYS]);
@@ -72,6 +72,11 @@ function compute(heap: Operations, call: Call, name: string): Values {
   if (name.startsWith("assert")) heap.record("throw", node);
   if (FILLS.test(name)) heap.record("write", node, operand(call, 0), name.startsWith("Error") ? "stack" : undefined);
   if (ERRORS.test(name)) heap.store(result, ELEMENTS, heap.elements(given, node));
+  // A list of names makes `JSON.stringify` read inherited getters too.
+  if (name === "JSON.stringify" && operand(call, 1).some(({ kind }) => kind !== "function"))
+    for (const object of deeply(heap, given, node))
+      for (const holder of heap.chainOf(object, undefined))
+        heap.call(heap.load(holder, GETTER), { node, self: [object], operands: [] });
   const callbacks = given.filter(({ kind }) => kind === "function" || kind === "handle" || kind === "foreign");
   if (callbacks.some(({ kind }) => kind !== "foreign") && !/^(?:console|Error)\./.test(name)) {
     const spread = union([result], deeply(heap, given, node));
@@ -248,7 +253,13 @@ const MODELS: { readonly [names: string]: Model } = {
   "riven:.pure riven:.injective": (heap, call) => {
     const wrapper: HeapObject = heap.allocate("function", call.node, {
       name: "pure",
-      model: (inner) => heap.call(heap.load(wrapper, KEYS), inner, "pure"),
+      model: (inner) => {
+        const results = heap.call(heap.load(wrapper, KEYS), inner, "pure");
+        // A package may return a part of an argument.
+        return results.some(({ kind }) => kind === "foreign")
+          ? union(results, deeply(heap, operandsFrom(inner, 0), inner.node))
+          : results;
+      },
     });
     heap.store(wrapper, KEYS, operand(call, 0));
     return [wrapper];

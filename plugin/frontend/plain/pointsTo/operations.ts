@@ -12,6 +12,10 @@ export const SYMBOLS = "@@";
 /** The cell for the methods that the language or the library calls without a call in the source. */
 export const IMPLICIT = `${HIDDEN}implicit`;
 
+/** The cell that is filled if reflection may have given an object an accessor or a method. */
+const REDEFINED = `${HIDDEN}redefined`;
+const REDEFINING = /^(?:Object\.definePropert|Reflect\.(?:defineProperty|set))/;
+
 /** A function of at most this many characters gets a frame for each call site, so that `clone(x)` mixes nothing. */
 const SMALL_FUNCTION = 240;
 
@@ -49,6 +53,8 @@ export class Operations extends Heap {
       const getters = name === undefined && holder !== object ? [] : this.load(holder, GETTER + (name ?? ""));
       if (getters.length > 0) found.push(this.call(getters, { node, self: [object], operands: [] }));
       if (holder.kind === "foreign") found.push([holder]);
+      if (this.load(holder, REDEFINED).length > 0)
+        found.push(this.callForeign("a redefined property", { node, self: [], operands: [] }));
     }
     return union(...found);
   }
@@ -249,6 +255,7 @@ export class Operations extends Heap {
 
   callForeign(name: string, { node, operands, spread = [] }: Call): Values {
     this.record("foreign", node, [], name);
+    if (REDEFINING.test(name)) for (const target of operands[0] ?? spread) this.store(target, REDEFINED, [target]);
     this.escape(union(...operands, spread), node);
     return [this.allocate("foreign", node, { name })];
   }

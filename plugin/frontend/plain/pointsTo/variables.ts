@@ -78,7 +78,7 @@ export class Variables {
     return isOfPackage ? `${symbol.name}:` : this.#resolve(symbol, symbol.name);
   }
 
-  /** Tests whether a write names a variable, as `list.push(x)` and `table.rows[0] = x` do. */
+  /** Tests whether a write or a call names a variable, as `list.push(x)` and `table.rows[0] = x` do. */
   isPathFrom(write: ts.Node, variable: ts.Node): boolean {
     const start = (node: ts.Node): ts.Node => (isAccess(node) || isWrapper(node) ? start(node.expression) : node);
     const name = start(ts.isCallExpression(write) && isAccess(write.expression) ? write.expression : write);

@@ -1,0 +1,43 @@
+/** Proves many services as one project, because opening a project takes longer than all of their proofs. */
+import { rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import type { KeyTerm, PlainRoute } from "../../../../decorators/plainService.ts";
+import { provePlain, type PlainVerdict } from "../../../../plugin/frontend/plain/provePlain.ts";
+import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
+import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
+import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
+
+/** Returns the verdict of each module with a service, by its name. */
+export function proveAll(files: { readonly [path: string]: string }): ReadonlyMap<string, PlainVerdict> {
+  const root = writeTemporaryProject(files, { types: ["node"], lib: ["esnext"], noUncheckedIndexedAccess: false });
+  try {
+    symlinkSync(join(process.cwd(), "node_modules"), join(root, "node_modules"), "junction");
+    const opened = openProject(root);
+    if (opened.diagnostics !== undefined) throw new Error(opened.diagnostics[0]?.message);
+    const { project } = opened;
+    const services = roleDeclarations(project.sources);
+    return new Map(services.map((one) => [one.node.getSourceFile().getBaseName(), provePlain(project, one)]));
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+}
+
+function printKey(term: string | KeyTerm): string {
+  if (typeof term === "string") return `'${term}'`;
+  return "path" in term ? term.path.join(".") : term.join.map(printKey).join("+");
+}
+
+function printRoute(route: PlainRoute): string {
+  if (route.kind === "key") return printKey(route.key);
+  if (route.kind !== "gather") return `(${route.kind})`;
+  return `(gather ${Object.entries(route.fields).flat().join(" ")})`;
+}
+
+/** Prints the route of each method, or the codes of a refusal. */
+export function summarise(verdict: PlainVerdict | undefined): string {
+  if (verdict === undefined) return "no service";
+  const errors = verdict.errors.map(({ code }) => `error ${code}`);
+  if (verdict.kind === "ineligible") return "ineligible";
+  if (verdict.kind === "refused") return [...verdict.diagnostics.map(({ code }) => code), ...errors].join(", ");
+  return [...Object.values(verdict.service.methods).map(({ route }) => printRoute(route)), ...errors].join(", ");
+}

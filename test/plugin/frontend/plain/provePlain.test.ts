@@ -1,0 +1,151 @@
+import type { PlainVerdict } from "../../../../plugin/frontend/plain/provePlain.ts";
+import { FIELDS, KEYS, MODULES, sourceOf, SPANNING } from "./cases.ts";
+import { GAME_SERVER } from "./gameServer.ts";
+import { proveAll, summarise } from "./proveAll.ts";
+
+const GROUPS = { keys: KEYS, "methods that span keys": SPANNING, "fields and arguments": FIELDS, modules: MODULES };
+const CASES = Object.values(GROUPS).flatMap((group) => Object.values(group));
+
+const DESCRIBED = {
+  "values.ts": sourceOf({
+    module: `export class Money { constructor(readonly cents: number) {} plus(other: Money) { return new Money(this.cents + other.cents); } }
+      export class Overdrawn extends Error {}
+      interface Store { save(id: string): Promise<void> }`,
+    members: `private totals = new Map<string, Money>(); private tags = new Map<string, { tags: string[] }>();
+      private store = port<Store>("store");
+      @Ask() charge(id: string, price: Money, notify?: (cents: number) => void): Money {
+        const total = this.totals.get(id)?.plus(price) ?? price;
+        this.totals.set(id, total); this.tags.set(id, { tags: [] }); notify?.(total.cents); void this.store.save(id);
+        return total;
+      }
+      @Ask() entry(id: string) { return this.tags.get(id); }
+      @Ask() copy(id: string) { return { ...this.tags.get(id) }; }`,
+  }),
+  "constants.ts": sourceOf({
+    module: `const LITERAL = 3; const salt = Math.random(); const WORD = /a/;
+      export const formats = new Map<string, { join(text: string): string }>();
+      formats.set("lines", { join: (text) => text + "\\n" });
+      const unused = sink(console); const meter = sink({ inc(): void {} });`,
+    members: `@Ask() format(text: string) { meter.inc(); return [formats.get(text)?.join(text), salt, LITERAL, WORD.test(text)]; }`,
+  }),
+  "promised.ts": sourceOf({
+    options: '{ isolated: ["texts"] }',
+    module: 'import MagicString from "magic-string"; import { readFile } from "node:fs/promises";',
+    members: `private texts: Record<string, MagicString> = {};
+      @Ask() async load(id: string) { this.texts[id] = new MagicString(await readFile(id, "utf8")); }`,
+  }),
+};
+
+const ENTITIES = {
+  "match.ts": sourceOf({
+    members: `private stones: number[] = []; private turn = 0; constructor(private size: number) {}
+      @Ask() place(point: number): number { this.stones.push(point % this.size); return ++this.turn; }
+      @Ask() record(): number[] { return [...this.stones]; }`,
+  }),
+  "letter.ts": sourceOf({
+    module: 'import MagicString from "magic-string";',
+    base: "MagicString",
+    members:
+      'constructor() { super("Dear"); } @Ask() add(line: string): number { return this.append(line).toString().length; }',
+  }),
+  "wiki.ts": sourceOf({
+    options: '{ by: "id" }',
+    members: `private pages: { id: string }[] = [];
+      @Ask() remove(id: string): void { this.pages = this.pages.filter((page) => page.id !== id); }`,
+  }),
+};
+
+let verdicts: ReadonlyMap<string, PlainVerdict>;
+
+beforeAll(() => {
+  const files = CASES.flatMap((one, index): (readonly [string, string])[] => {
+    const name = `case${String(index)}.ts`;
+    const application = one.application?.replaceAll("./self.ts", `./${name}`);
+    return [[name, sourceOf(one)], ...(application === undefined ? [] : [[`use-${name}`, application] as const])];
+  });
+  const withoutScores = GAME_SERVER["game.ts"]
+    .replaceAll(/ {2}@Ask\(\) (?:async load|async save|leaderboard)[^]*?\n {2}\}\n/g, "")
+    .replaceAll(/.*\bscores\b.*\n/g, "");
+  const game = { ...GAME_SERVER, "edited.ts": withoutScores };
+  verdicts = proveAll({ ...Object.fromEntries(files), ...game, ...DESCRIBED, ...ENTITIES });
+}, 120_000);
+
+function proved(file: string): Extract<PlainVerdict, { kind: "proved" }> {
+  const verdict = verdicts.get(file);
+  if (verdict?.kind !== "proved") throw new Error(`${file}: ${summarise(verdict)}`);
+  return verdict;
+}
+
+function diagnosticsOf(file: string): Extract<PlainVerdict, { kind: "refused" }>["diagnostics"] {
+  const verdict = verdicts.get(file);
+  return verdict?.kind === "refused" ? verdict.diagnostics : [];
+}
+
+describe.each(Object.entries(GROUPS))("the proof of %s", (_group, cases) => {
+  it.each(Object.entries(cases))("judges %s", (_title, one) => {
+    expect(summarise(verdicts.get(`case${String(CASES.indexOf(one))}.ts`))).toBe(one.expected);
+  });
+});
+
+describe("the game server", () => {
+  it("is refused only for its scores", () => {
+    expect(diagnosticsOf("game.ts")).toMatchObject([
+      { code: "RVN303", message: "`createRoom` uses `scores` by a second key" },
+    ]);
+  });
+
+  it("is accepted without them", () => {
+    const { service, promised, inputs } = proved("edited.ts");
+    expect(summarise(verdicts.get("edited.ts"))).toBe("(any), roomId, roomId, roomId, (concatenate)");
+    expect(service).toMatchObject({
+      keyed: ["rooms"],
+      drawsKeys: true,
+      parameters: [{ name: "db", handle: { findProfile: "promise" } }],
+      constants: [{ name: "config", value: { name: "config" } }],
+      sinks: [{ name: "log", methods: ["info"] }],
+    });
+    expect(service.classes.map(({ name }) => name)).toEqual(expect.arrayContaining(["GameError", "ZodError"]));
+    expect(promised).toEqual([]);
+    expect(inputs.filter((path) => /\/(?:db|path|game)\.ts$/.test(path))).toHaveLength(2);
+  });
+});
+
+describe("the description of a service", () => {
+  it("tells instances, handles and the state from data", () => {
+    const { methods, classes, ports } = proved("values.ts").service;
+    expect(methods["charge"]).toMatchObject({
+      parameters: [
+        { schema: { kind: "string" } },
+        { holdsInstances: true },
+        { handle: { "": "void" }, optional: true },
+      ],
+      result: "instances",
+    });
+    expect([methods["entry"]?.result, methods["copy"]?.result]).toEqual(["state", undefined]);
+    expect(classes.map(({ name }) => name)).toEqual(["Money", "Overdrawn"]);
+    expect(ports).toEqual(["store"]);
+  });
+
+  it("lists the constants that may differ between threads, and the sinks", () => {
+    const { constants, sinks } = proved("constants.ts").service;
+    expect(constants).toMatchObject([{ value: { name: "formats" } }, { name: "salt", beside: { name: "Subject" } }]);
+    expect(sinks).toMatchObject([{ name: "meter", site: { module: "constants", index: 1 } }]);
+  });
+
+  it("lists what `isolated` covers", () => {
+    expect(proved("promised.ts").promised.toSorted()).toEqual(["`fs/promises`", "`magic-string`"]);
+  });
+});
+
+describe("a class that is one entity", () => {
+  it("gets one diagnostic, whose wrapper is accepted", () => {
+    const wrapped = Object.entries(ENTITIES).map(([file, source]) => {
+      const diagnostics = diagnosticsOf(file);
+      expect(diagnostics).toMatchObject([{ code: "RVN301", fixes: [] }]);
+      const wrapper = diagnostics[0]?.help?.split("\n\n")[1] ?? "";
+      return [file, `${source.replaceAll(/@(?:Service|Ask)\([^)]*\)/g, "")}\n${wrapper}`] as const;
+    });
+    const wrappers = proveAll(Object.fromEntries(wrapped));
+    expect(Object.keys(ENTITIES).map((file) => summarise(wrappers.get(file)))).toEqual(["key, key", "key", "key"]);
+  }, 60_000);
+});

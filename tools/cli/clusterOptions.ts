@@ -94,7 +94,7 @@ export async function loadProgram(folder: string, io: Io, asWritten?: boolean): 
   );
   if (!hasService(path)) throw needsNodes;
   const program = await loadSystem(path, io, asWritten);
-  // The advice below would lead to a run.ts that no cluster accepts.
+  // The help below would lead to a run.ts that no cluster accepts.
   requireNoApplication(program.system);
   for (const { role, configuration = [] } of program.system.roles) {
     const { name, isService } = roleOf(role);

@@ -23,7 +23,7 @@ export function describePayload(
   return describeParameters(names, parameters, checker, describe, takesHandles(role));
 }
 
-/** Describes a parameter that receives a handle, which travels as a number. Returns undefined for any other type. */
+/** Describes a parameter that receives a handle, which is sent as a number. Returns undefined for any other type. */
 export function describeHandle(
   name: string,
   type: ts.Type,

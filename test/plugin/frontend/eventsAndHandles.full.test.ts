@@ -107,7 +107,7 @@ describe("events", () => {
 describe("handles", () => {
   const check = (members: string, options = ""): ReturnType<typeof compile> => compile(members, options, "", "");
 
-  it("are kept in volatile state, and travel as numbers", () => {
+  it("are kept in volatile state, and are sent as numbers", () => {
     const { verdict, schema } = check(`${MEMBERS}
       @Ask() leave(room: string, socket: Connection): void { this.members.get(room)?.delete(socket); }
       ${bump("for (const socket of this.members.get(room) ?? []) socket.send(String(count));")}`);

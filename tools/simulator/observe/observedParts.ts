@@ -9,7 +9,7 @@ import {
   type SchedulerOptions,
   type StateMembrane,
 } from "../../../runtime/index.ts";
-import { simulateApplication } from "../workload/simulateApplication.ts";
+import { simulateApplication } from "./simulateApplication.ts";
 import { PathListener } from "./pathListener.ts";
 import { CONTINUATIONS, INITIAL_PROMISES, type StateObserver } from "./stateObserver.ts";
 

@@ -12,7 +12,7 @@ import {
   printPayload,
 } from "../../../runtime/index.ts";
 import { generateAnswer } from "./generateDriver.ts";
-import type { SimulatedCall } from "./simulateApplication.ts";
+import type { SimulatedCall } from "../observe/simulateApplication.ts";
 
 /**
  * Returns the deployment with which to host an instance. For a port, its driver calls the system's fake, or else

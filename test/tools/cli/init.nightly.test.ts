@@ -75,7 +75,7 @@ test("adds the missing settings and a valid example, keeps comments, and is idem
   expect(everything()).toEqual(after);
 
   expect((await inFolder("check", "src/notes")).out).toBe(
-    "Notes is partitioned by user.\n1 service in src/notes: no problems found.\n",
+    "Notes is partitioned by user. It runs plain.\n1 service in src/notes: no problems found.\n",
   );
   expect(await inFolder("build", "src/notes")).toMatchObject({ exitCode: 0 });
   const verified = await inFolder("verify", "src/notes", "--seeds", "20");

@@ -80,10 +80,11 @@ function analyse(open: OpenProject, services: readonly DecoratedClass[], options
   // A mistake in a declaration, such as a type error, says nothing about the keys.
   const refuses = ({ diagnostics }: CompileResult): boolean =>
     withoutRepeats([...own, ...diagnostics.filter(isError)]).length > withoutRepeats(own).length;
-  const isRefusedTwice = (proof: Proof): boolean =>
-    proof.verdict.kind === "refused" && refuses(hosted) && (unproved.length === 1 || refuses(interpret([proof])));
+  const isToBlame = (proof: Proof): boolean => unproved.length === 1 || refuses(interpret([proof]));
   // The proof asks for less than the interpreter does, so its advice is the easier to follow.
-  const refused = unproved.filter(isRefusedTwice);
+  const refused = refuses(hosted)
+    ? unproved.filter((proof) => proof.verdict.kind === "refused" && isToBlame(proof))
+    : [];
   const remaining = refused.length === 0 ? hosted : interpret(unproved.filter((proof) => !refused.includes(proof)));
   const isAllInterpreted = unproved.length - refused.length === proofs.length;
   const ofProofs = [

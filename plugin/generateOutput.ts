@@ -2,7 +2,6 @@
 import type { ProtocolSchema } from "../decorators/schema.ts";
 import { join } from "node:path";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "./diagnostics/diagnostic.ts";
 import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
@@ -11,7 +10,6 @@ import { emitManifest, identifyInputs, runsUnlistedCode } from "./emit/emitManif
 import { emitThreadsOnly } from "./emit/emitServices.ts";
 import { listParts } from "./emit/listParts.ts";
 import { ProgramSources } from "./emit/source/sources.ts";
-import type { EmittedFile } from "./emit/text/emittedFile.ts";
 import { packageImports } from "./emit/packageImports.ts";
 import { defaultEnding, importEnding } from "./emit/text/specifiers.ts";
 import type { ImportContext } from "./emit/valueImports.ts";

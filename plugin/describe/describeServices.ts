@@ -37,9 +37,10 @@ export function describePlain({ name, plain, promised, computedAhead }: ProvedSe
   const promise = `Its \`isolated\` promises that no key affects another, and the application none, through ${list(promised)}.`;
   const runs = ["It runs plain.", ...(promised.length === 0 ? [] : [promise])];
   if (plain.isWhole === true) return [describeWhole(name, computedAhead), ...runs].join(" ");
+  const withoutKeys = plain.drawsKeys === true ? "is partitioned by the ids that it draws" : "has no key";
   const [inTurn, spanning] = [methodsWith("any"), methodsWith("gather", "concatenate", "each")];
   return [
-    keys.length === 0 ? `${name} has no key.` : describeKeys(name, keys),
+    keys.length === 0 ? `${name} ${withoutKeys}.` : describeKeys(name, keys),
     ...(inTurn.length === 0 ? [] : [`The threads take ${list(inTurn)} in turn.`]),
     ...(spanning.length === 0 ? [] : [`All threads take part in ${list(spanning)}.`]),
     ...runs,

@@ -14,12 +14,7 @@ import { describeCrash } from "../errorText.ts";
  * @param args Those of Node.
  * @param subject Begins the message.
  */
-export function spawnJob<Report extends object>(
-  args: readonly string[],
-  job: unknown,
-  subject: string,
-  minutes: number,
-): Report | string {
+export function spawnJob(args: readonly string[], job: unknown, subject: string, minutes: number): object | string {
   const { output, stderr, error, status, signal } = spawnSync(process.execPath, [...ownLoader(), ...args], {
     input: JSON.stringify(job),
     stdio: ["pipe", "ignore", "pipe", "pipe"],
@@ -30,7 +25,7 @@ export function spawnJob<Report extends object>(
     killSignal: "SIGKILL",
   });
   const text = (output as typeof output | null)?.[3] ?? "";
-  if (status === 0 && text !== "") return JSON.parse(text) as Report;
+  if (status === 0 && text !== "") return JSON.parse(text) as object;
   if ((error as NodeJS.ErrnoException | undefined)?.code === "ETIMEDOUT") return describeTimeout(subject, minutes);
   if (error !== undefined && status === null && signal === null)
     return `${subject} could not be started: ${error.message}`;

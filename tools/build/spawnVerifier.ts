@@ -30,7 +30,7 @@ export function spawnVerifier(job: VerificationJob): VerificationReport | string
   const fatal: string[] = [];
   for (;;) {
     writeFileSync(activationFile, "");
-    const result = spawnJob<VerificationReport>(args, { ...job, fatal }, SUBJECT, TIMEOUT_MINUTES);
+    const result = spawnJob(args, { ...job, fatal }, SUBJECT, TIMEOUT_MINUTES) as VerificationReport | string;
     const running = readFileSync(activationFile, "utf8").trim();
     if (typeof result !== "string" || running === "" || result === TIMED_OUT || fatal.push(running) > MAX_RESTARTS)
       return result;

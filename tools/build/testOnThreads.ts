@@ -76,7 +76,7 @@ export function keepRecordings(folder: string, name: string, recordings: readonl
 
 function spawnTest(job: ThreadTestJob): ThreadTestReport {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "riven-test-"));
-  const report = spawnJob<ThreadTestReport>([MAIN, scratch.path], job, "The test", TIMEOUT_MINUTES);
+  const report = spawnJob([MAIN, scratch.path], job, "The test", TIMEOUT_MINUTES) as ThreadTestReport | string;
   return typeof report === "string"
     ? { inputs: [], recorded: 0, generated: 0, neverReturned: [], failure: report }
     : report;

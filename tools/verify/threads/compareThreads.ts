@@ -114,7 +114,9 @@ const WHOLE = { maxStringLength: null, maxArrayLength: null };
 
 function childrenOf(value: unknown): readonly unknown[] | undefined {
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value) || types.isDate(value)) return undefined;
-  return Array.isArray(value) || types.isMap(value) || types.isSet(value) ? [...value] : Object.entries(value);
+  return Array.isArray(value) || types.isMap(value) || types.isSet(value)
+    ? Array.from<unknown>(value)
+    : Object.entries(value);
 }
 
 function printOutcome(outcome: Outcome | undefined): string {

@@ -6,7 +6,7 @@ import { bundleModules } from "../../../plugin/link/link.ts";
 import { linkWorker } from "../../../plugin/link/linkWorker.ts";
 import { attachBuild, type BuiltServices, service as startService, stop } from "../../../runtime/entry/index.ts";
 import type { ThreadTestJob } from "./job.ts";
-import type { Started, Subject } from "./runScenario.ts";
+import type { Subject } from "./runScenario.ts";
 
 /** Each of its methods does nothing. With `then`, it would pass for a promise. */
 const INERT_PORT = new Proxy({}, { get: (_, name) => (name === "then" ? undefined : () => Promise.resolve()) });
@@ -32,7 +32,7 @@ export async function loadSubject(
   const ports = Object.fromEntries(service.ports.map((port) => [port, () => INERT_PORT]));
   const start: Subject["start"] = async (args, threads) => {
     const methods = await startService(role, { args, threads, ports, log: () => undefined });
-    return { methods: methods as Started["methods"], stop: () => stop(methods) };
+    return { methods, stop: () => stop(methods) };
   };
   return { subject: { service, start }, inputs: inputs.filter((input) => input !== module) };
 }

@@ -73,7 +73,7 @@ export class Packing {
       const prototype = classOf(value);
       const index = this.#indexes.get(prototype);
       if (index !== undefined) instances.push([remember({}), index, []]);
-      else if (prototype === undefined) remember({});
+      else if (prototype?.constructor === Object || prototype === undefined) remember({});
       else if (mode !== "flatten") return leaveOut(`An instance of ${classNameOf(prototype)}`, mode);
       else if (hasToJson(value)) return remember(copy((value as Date).toJSON(), "omit"));
       else remember({});
@@ -114,8 +114,7 @@ export class Packing {
     while (known !== null && !this.#indexes.has(known)) known = Reflect.getPrototypeOf(known);
     const described = describeError(error);
     const properties = new Map<string, unknown>(Object.entries({ ...described, stack: error.stack }));
-    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(error)))
-      if ("value" in property) properties.set(name, property.value);
+    for (const name of Object.getOwnPropertyNames(error)) properties.set(name, Reflect.get(error, name));
     const showsData = known === own || !(hasToJson(error) || this.#hides(own));
     const isShown = (name: string): boolean =>
       name !== "stack" && Object.prototype.propertyIsEnumerable.call(error, name) && (showsData || name in described);

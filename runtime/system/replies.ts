@@ -129,12 +129,21 @@ export function replyTo(
 }
 
 function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | undefined): Uint8Array {
-  const whole = error instanceof Error ? ask.packing?.pack(error) : undefined;
-  const fits = whole !== undefined && whole.length <= MAX_PAYLOAD_BYTES / 2;
+  const whole = error instanceof Error ? packWhole(error, ask) : undefined;
   return encodePayload({
-    ...(fits ? { whole } : rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask)),
+    ...(whole ? { whole } : rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask)),
     ...(frames !== undefined && { frames }),
   });
+}
+
+/** Returns undefined if the error is too large, or one of its getters throws. Its plain data is then sent as elsewhere. */
+function packWhole(error: Error, { packing }: DeployedAsk): Uint8Array | undefined {
+  try {
+    const whole = packing?.pack(error);
+    return whole !== undefined && whole.length <= MAX_PAYLOAD_BYTES / 2 ? whole : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function encodeValue({ codec, rules, threadRules }: DeployedAsk, outcome: Outcome, attaches: boolean): Encoded {

@@ -15,12 +15,12 @@ export interface CacheOptions {
   /** Throws if the application configures a package of the threads. Returns the files that it may have read. */
   readonly checkApplication: () => Promise<readonly string[]>;
   /** Present if a plain service has been proved, and has no current build. */
-  readonly proof?: Proof | undefined;
+  readonly proof?: ProofOfService | undefined;
   /** The texts of further files for the program's folder, by name. One without a text is removed. */
   readonly companions: { readonly [name: string]: string | undefined };
 }
 
-export interface Proof {
+export interface ProofOfService {
   /** The time at which it began, and the absolute paths of the files that it has read. */
   readonly begun: number;
   readonly inputs: readonly string[];

@@ -305,13 +305,14 @@ export class Activations {
     continuations.conclude();
   }
 
-  #followNative(name: string, request: Request | undefined, result: Thenable): undefined {
+  #followNative(name: string, request: Request | undefined, result: Thenable): unknown {
     const { native } = this.#parts;
     if (native === undefined) throw new TypeError(NATIVE_PROMISE);
     native.follow(name, result, (outcome) => {
       if (request !== undefined) this.#answer(request, outcome);
       else if ("error" in outcome) this.#reject(name, outcome.error, undefined);
     });
+    return undefined;
   }
 
   #completeLater(result: Thenable): void {

@@ -19,7 +19,7 @@ export { APPLICATION_PORT };
 /** The number of the object that `service` has returned. The sinks follow it, and then the handles. */
 export const EMITTER = 0;
 
-export interface Use {
+export interface ObjectUse {
   /** The number of an object, or the name of a plain service's port. */
   readonly target: number | string;
   /** The properties that lead from the object to the function. */
@@ -30,15 +30,15 @@ export interface Use {
 }
 
 /** The number of a handle or a result, and how often a thread had received it before it let go. */
-export type Release = readonly [target: number, receipts: number];
+export type HandleRelease = readonly [target: number, receipts: number];
 
 /** Each method takes one argument, which is the payload. */
 export interface ApplicationPort {
-  tell(use: Use): void;
-  ask(use: Use): PromiseLike<Wrapped>;
+  tell(use: ObjectUse): void;
+  ask(use: ObjectUse): PromiseLike<Wrapped>;
   /** Assigns the only value to the property at the end of the path. */
-  set(use: Use): void;
-  release(released: readonly Release[]): void;
+  set(use: ObjectUse): void;
+  release(released: readonly HandleRelease[]): void;
 }
 
 /** An odd number stands for a function, so that its proxy can be one too. */

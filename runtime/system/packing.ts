@@ -116,8 +116,8 @@ export class Packing {
     const properties = new Map<string, unknown>(Object.entries({ ...described, stack: error.stack }));
     for (const name of Object.getOwnPropertyNames(error)) properties.set(name, Reflect.get(error, name));
     const showsData = known === own || !(hasToJson(error) || this.#hides(own));
-    const isShown = (name: string): boolean =>
-      name !== "stack" && Object.prototype.propertyIsEnumerable.call(error, name) && (showsData || name in described);
+    const enumerable = new Set(Object.keys(error).filter((name) => name !== "stack"));
+    const isShown = (name: string): boolean => enumerable.has(name) && (showsData || name in described);
     return [this.#indexes.get(known) ?? 0, [...properties.keys()].filter((name) => !isShown(name)), properties];
   }
 
@@ -133,10 +133,10 @@ export class Packing {
 }
 
 function isLeaf(value: object): boolean {
-  return ArrayBuffer.isView(value) || types.isDate(value) || types.isRegExp(value) || types.isArrayBuffer(value);
+  return [types.isArrayBufferView, types.isDate, types.isRegExp, types.isArrayBuffer].some((test) => test(value));
 }
 
-function leaveOut(subject: string, mode: Unknown): undefined {
+function leaveOut(subject: string, mode: Unknown): unknown {
   if (mode !== "refuse") return undefined;
   throw new TypeError(
     `${subject} cannot be copied to another thread. Pass data, or an instance of an immutable class that the service exports.`,

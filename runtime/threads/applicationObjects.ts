@@ -4,7 +4,13 @@
 import type { EventEmitter } from "node:events";
 import { isPromise } from "node:util/types";
 import { SharedPorts } from "../system/sharedPorts.ts";
-import { EMITTER, isFunctionHandle, type ApplicationPort, type Release, type Use } from "../system/applicationPort.ts";
+import {
+  EMITTER,
+  isFunctionHandle,
+  type ApplicationPort,
+  type HandleRelease,
+  type ObjectUse,
+} from "../system/applicationPort.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
 import type { Packing, Wrapped } from "../system/packing.ts";
@@ -58,14 +64,14 @@ export class ApplicationObjects implements ApplicationPort {
     return number;
   }
 
-  release(released: readonly Release[]): void {
+  release(released: readonly HandleRelease[]): void {
     for (const [number, receipts] of released) {
       const held = this.#held.get(number);
       if (held !== undefined && (held.sent -= receipts) <= 0) this.#held.delete(number);
     }
   }
 
-  tell(use: Use): void {
+  tell(use: ObjectUse): void {
     const object = this.#held.get(use.target as number)?.object;
     // A sink's call has returned no object.
     if (object === undefined) return;
@@ -81,20 +87,20 @@ export class ApplicationObjects implements ApplicationPort {
     }
   }
 
-  async ask(use: Use): Promise<Wrapped> {
+  async ask(use: ObjectUse): Promise<Wrapped> {
     const { target } = use;
     const { service, packing } = this.#options;
     const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
     return packing.wrap(await this.#call(object, use));
   }
 
-  set({ target, path, values }: Use): void {
+  set({ target, path, values }: ObjectUse): void {
     const owner = follow(this.#held.get(target as number)?.object, path.slice(0, -1));
     const [value] = this.#options.packing.unwrap(values) as readonly unknown[];
     if (hasIdentity(owner)) Reflect.set(owner, path.at(-1) ?? "", value);
   }
 
-  #call(object: unknown, { target, path, values }: Use): unknown {
+  #call(object: unknown, { target, path, values }: ObjectUse): unknown {
     const owner = follow(object, path.slice(0, -1));
     const method = follow(owner, path.slice(-1));
     if (typeof method !== "function") {
@@ -105,7 +111,7 @@ export class ApplicationObjects implements ApplicationPort {
     return Reflect.apply(method, receiver, this.#options.packing.unwrap(values) as readonly unknown[]);
   }
 
-  #report({ path }: Use, error: unknown): void {
+  #report({ path }: ObjectUse, error: unknown): void {
     const subject = `${this.#options.service.role} has called ${path.join(".") || "a function"} of the application`;
     this.#log(`${subject}, which failed. ${(error instanceof Error && error.stack) || describeError(error).message}`);
   }

@@ -18,9 +18,9 @@ import { evaluateKey, leadingOf, spansKeys } from "../system/plainSystem.ts";
 import { partitionOf } from "../wire/routing/partitionOf.ts";
 import type { ApplicationObjects } from "./applicationObjects.ts";
 
-export type Call = (...values: readonly unknown[]) => Promise<unknown>;
+export type ServiceCall = (...values: readonly unknown[]) => Promise<unknown>;
 
-export interface Sending {
+export interface CallContext {
   readonly objects: ApplicationObjects;
   readonly packing: Packing;
   readonly definitions: Definitions;
@@ -35,14 +35,15 @@ export interface Sending {
  */
 export function converterOf(
   parameters: readonly PlainParameter[],
-  { objects, packing, definitions }: Sending,
+  { objects, packing, definitions }: CallContext,
   messages: number,
 ): ((values: readonly unknown[]) => unknown[]) | undefined {
   if (parameters.every(({ handle, holdsInstances }) => (handle ?? holdsInstances) === undefined)) return undefined;
   const checks = parameters.map(({ name, schema, optional, handle, holdsInstances }) => {
     const validate = holdsInstances && createValidator(schema, definitions, "argument");
     return (value: unknown): unknown => {
-      if (handle !== undefined && !hasIdentity(value) && value !== undefined && value !== null)
+      const isAbsent = value === undefined || value === null;
+      if (handle !== undefined && !hasIdentity(value) && !isAbsent)
         throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
       const mismatch = value === undefined && optional === true ? undefined : validate?.(value);
       if (mismatch !== undefined) throw new TypeError(printMismatch(name, mismatch));
@@ -59,11 +60,11 @@ export function converterOf(
 export function sendingHandles(
   name: string,
   parameters: readonly PlainParameter[],
-  sending: Sending,
+  context: CallContext,
   send: (converted: readonly unknown[], given: readonly unknown[]) => Promise<unknown>,
   messages = 1,
-): Call {
-  const convert = converterOf(parameters, sending, messages);
+): ServiceCall {
+  const convert = converterOf(parameters, context, messages);
   if (convert === undefined) return (...values) => send(values, values);
   return async (...given) => {
     let values: readonly unknown[];
@@ -76,18 +77,24 @@ export function sendingHandles(
       return await send(values, given);
     } catch (error) {
       const lent = values.filter((_, index) => parameters[index]?.handle !== undefined);
-      if (error instanceof NotSent) sending.objects.release(lent.map((number) => [number as number, messages]));
+      if (error instanceof NotSent) context.objects.release(lent.map((number) => [number as number, messages]));
       throw error;
     }
   };
 }
 
-/** @param patient The same as `call`, without a deadline. A partition that skipped its part would keep the first waiting. */
-export function plainCall(service: PlainService, name: string, sending: Sending, call: Call, patient: Call): Call {
+/** @param withoutDeadline The same as `call`, without a deadline. A partition that skipped its part would keep the first waiting. */
+export function plainCall(
+  service: PlainService,
+  name: string,
+  context: CallContext,
+  call: ServiceCall,
+  withoutDeadline: ServiceCall,
+): ServiceCall {
   const method = service.methods[name] as PlainMethod;
   const { parameters, route, result } = method;
   const leading = leadingOf(service, method);
-  const keys = spansKeys(method) ? keyOfEach(sending.partitions) : undefined;
+  const keys = spansKeys(method) ? keyOfEach(context.partitions) : undefined;
   const send = (values: readonly unknown[], given: readonly unknown[]): Promise<unknown> => {
     if (leading.length === 0) return call(...values);
     const time = process.uptime();
@@ -99,12 +106,12 @@ export function plainCall(service: PlainService, name: string, sending: Sending,
     const [first, ...others] = keys ?? [];
     const reply = call(first, time, ...values);
     // These fail only for a reason that fails the first too.
-    for (const key of others) patient(key, time, ...values).catch(() => undefined);
+    for (const key of others) withoutDeadline(key, time, ...values).catch(() => undefined);
     return reply;
   };
-  const sendAll = sendingHandles(name, parameters, sending, send, keys?.length);
+  const sendAll = sendingHandles(name, parameters, context, send, keys?.length);
   if (result === undefined) return sendAll;
-  const receive = result === "state" ? freezeDeeply : (value: unknown) => sending.packing.unwrap(value as Wrapped);
+  const receive = result === "state" ? freezeDeeply : (value: unknown) => context.packing.unwrap(value as Wrapped);
   return (...values) => sendAll(...values).then(receive);
 }
 

@@ -7,7 +7,7 @@ import { NotSent } from "../client/notSent.ts";
 import type { Client } from "../client/clientTypes.ts";
 import type { NodeClass, RewrittenSystem } from "../system/system.ts";
 import { passiveDriver } from "../system/passiveDrivers.ts";
-import type { Call } from "./sendArguments.ts";
+import type { ServiceCall } from "./sendArguments.ts";
 import type { BuiltServices } from "../embedded/attachBuild.ts";
 
 export const APPLICATION = passiveDriver(SERVICE_CLIENT, []);
@@ -27,7 +27,7 @@ export function asRewrite(built: BuiltServices): RewrittenSystem {
   return { ...built, components: Object.fromEntries(components), sources: undefined };
 }
 
-type Methods = { readonly [method: string]: Call };
+type Methods = { readonly [method: string]: ServiceCall };
 
 /**
  * @param deadline That of the methods whose `@Ask` sets none.
@@ -37,7 +37,7 @@ export function methodsOf(
   role: NodeClass,
   client: Client<object>,
   deadline: number | undefined,
-  adapt: (name: string, call: Call, withDefault: Call) => Call = (_, call) => call,
+  adapt: (name: string, call: ServiceCall, withDefault: ServiceCall) => ServiceCall = (_, call) => call,
 ): Methods {
   const [node = ""] = client.nodes(role);
   const withOwnDeadline = client.at(role, node) as Methods;

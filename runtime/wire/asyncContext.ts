@@ -55,7 +55,7 @@ export function inContextOf<T>(cause: Cause | undefined, work: () => T): T {
 /** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
 export const nextTurn: (run: () => void) => void = setImmediate;
 
-const { nextTick } = process;
+const nextTick = process.nextTick.bind(process);
 
 /** Runs a function in this turn of the event loop, once all microtasks have run, including those that they queue. */
 export function afterMicrotasks(run: () => void): void {

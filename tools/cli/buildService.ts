@@ -11,14 +11,14 @@ import {
   relativePath,
   writeEmitted,
 } from "../../plugin/internal.ts";
-import type { Proof } from "../../plugin/link/cacheWorker.ts";
+import type { ProofOfService } from "../../plugin/link/cacheWorker.ts";
 import { compileCached } from "../build/compilation.ts";
 import { verifyOutput } from "../build/verifyOutput.ts";
 import { explainWriteErrors } from "./folder.ts";
 import { describeVerdict } from "./verify/describeVerification.ts";
 
 /** The two forms of the module that stands for the build of a plain service. */
-export interface ProvedModules extends Omit<Proof, "text"> {
+export interface ProvedModules extends Omit<ProofOfService, "text"> {
   readonly module: string;
   readonly commonjs: string;
 }

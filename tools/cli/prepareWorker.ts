@@ -26,7 +26,10 @@ try {
 
 async function prepare(job: ProgramJob): Promise<void> {
   const [first = ""] = job.modules;
-  if (job.content !== "service" || !isTypeScript(first)) return void (await linkBuild(job, "any"));
+  if (job.content !== "service" || !isTypeScript(first)) {
+    await linkBuild(job, "any");
+    return;
+  }
   const built = findGenerated(dirname(first), "service", first);
   if (built !== undefined && isBuilt(first, dirname(built), dirname(job.outfile)) && (await linkBuild(job, "same")))
     return;

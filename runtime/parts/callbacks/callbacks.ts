@@ -16,8 +16,8 @@ import {
   EMITTER,
   isFunctionHandle,
   type ApplicationPort,
-  type Release,
-  type Use,
+  type HandleRelease,
+  type ObjectUse,
 } from "../../system/applicationPort.ts";
 import { Packing, type Wrapped } from "../../system/packing.ts";
 import { PORT_NODE } from "../../system/systemNodes.ts";
@@ -44,7 +44,7 @@ export class Callbacks {
   readonly #methods = new Map<string, HandleSchema[string]>();
   readonly #handles = new Map<number, Received>();
   readonly #collected = new FinalizationRegistry<Received | number>((held) => this.#release(held));
-  #released: Release[] = [];
+  #released: HandleRelease[] = [];
   #results = 0;
   /** The messages of the constructor. Undefined once the host has started. */
   #early: (() => void)[] | undefined = [];
@@ -84,7 +84,11 @@ export class Callbacks {
     Object.defineProperty(object, "emit", { value: emit, writable: true, configurable: true });
   }
 
-  ask(target: Use["target"], path: readonly string[], values: readonly unknown[]): PromiseLike<unknown> | undefined {
+  ask(
+    target: ObjectUse["target"],
+    path: readonly string[],
+    values: readonly unknown[],
+  ): PromiseLike<unknown> | undefined {
     const reply = this.#send("ask", { target, path, values: this.packing.wrap(values) });
     return (reply as PromiseLike<Wrapped> | undefined)?.then((wrapped) => this.packing.unwrap(wrapped));
   }
@@ -166,7 +170,7 @@ export class Callbacks {
       this.#post("release", released.slice(start, start + RELEASES_PER_MESSAGE));
   }
 
-  #post(method: Exclude<keyof ApplicationPort, "ask">, payload: Use | readonly Release[]): void {
+  #post(method: Exclude<keyof ApplicationPort, "ask">, payload: ObjectUse | readonly HandleRelease[]): void {
     if (this.#early === undefined) this.#send(method, payload);
     else this.#early.push(() => this.#send(method, payload));
   }

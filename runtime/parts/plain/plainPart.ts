@@ -17,10 +17,10 @@ import { OutcomeUnknown } from "../../system/replies.ts";
 import type { RewrittenSystem } from "../../system/system.ts";
 import { partitionOf } from "../../wire/routing/partitionOf.ts";
 import { Callbacks } from "../callbacks/callbacks.ts";
-import { KeyedField, type KeyRules } from "./keyedField.ts";
+import { OwnedField, type KeyRules } from "./ownedField.ts";
 import { NativeWork } from "./nativeWork.ts";
 import { drawOnly } from "./ownedIds.ts";
-import { SpanningCalls, type Part, type SpanningRoute } from "./spanningCalls.ts";
+import { SpanningCalls, type CallPart, type SpanningRoute } from "./spanningCalls.ts";
 
 /** Returns what the generated entry passes to `runWorker`. */
 export function linkPlain(service: PlainService): {
@@ -38,7 +38,7 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
   readonly #host: ServiceHost;
   readonly #callbacks: Callbacks;
   readonly #partitions: number;
-  readonly #fields = new Map<string, KeyedField>();
+  readonly #fields = new Map<string, OwnedField>();
   readonly #spanning: SpanningCalls;
   /** A method uses one key many times. */
   #ownKey: unknown = {};
@@ -52,7 +52,7 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
     this.native = new NativeWork(host);
     this.#callbacks = new Callbacks(host, () => this.native.cause);
     this.#partitions = deployment.table.roles[instance.role]?.components[MAIN]?.partitions ?? 1;
-    const first = references.component(MAIN) as { readonly [PART]: (part: Part) => void };
+    const first = references.component(MAIN) as { readonly [PART]: (part: CallPart) => void };
     this.#spanning = new SpanningCalls({
       fields: this.#fields,
       packing: this.#callbacks.packing,
@@ -71,7 +71,7 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
     if (this.#partitions === 1) return object;
     const ordered = orderedFields(service);
     for (const name of service.keyed)
-      this.#fields.set(name, new KeyedField(object, name, ordered.includes(name), this));
+      this.#fields.set(name, new OwnedField(object, name, ordered.includes(name), this));
     if (service.drawsKeys === true) drawOnly((id) => this.#owns(id));
     return object;
   }
@@ -92,7 +92,7 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
   }
 
   methodOf(object: object, name: string): Method {
-    if (name === PART) return (part) => this.#spanning.receive(part as Part);
+    if (name === PART) return (part) => this.#spanning.receive(part as CallPart);
     const described = this.#service.methods[name] as PlainMethod;
     const method = Reflect.get(object, name) as (...values: unknown[]) => unknown;
     const leading = leadingOf(this.#service, described).length;

@@ -13,12 +13,12 @@ import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
 import { limitedTo, type PayloadRules } from "../../wire/codec/payloadRules.ts";
 import { MAX_FORWARD_BYTES } from "../../wire/message.ts";
-import type { Entries, KeyedField } from "./keyedField.ts";
+import type { Entries, OwnedField } from "./ownedField.ts";
 
 export type SpanningRoute = Extract<PlainRoute, { readonly kind: "gather" | "concatenate" | "each" }>;
 
 /** One thread's contribution to the call that was made at `time`. */
-export interface Part {
+export interface CallPart {
   readonly time: number;
   readonly content?: Uint8Array;
   readonly error?: Uint8Array;
@@ -28,19 +28,19 @@ export interface Part {
 type Content = { readonly [field: string]: Entries | number };
 
 interface Collecting {
-  readonly parts: Part[];
+  readonly parts: CallPart[];
   onComplete?: () => void;
 }
 
 export interface SpanningOptions {
-  readonly fields: ReadonlyMap<string, KeyedField>;
+  readonly fields: ReadonlyMap<string, OwnedField>;
   readonly packing: Packing;
   /** Tests the class of an instance in a result. */
   readonly admits: PayloadRules["admits"];
   readonly partition: number;
   readonly partitions: number;
   /** Sends a part to the first thread. */
-  readonly send: (part: Part) => void;
+  readonly send: (part: CallPart) => void;
 }
 
 export class SpanningCalls {
@@ -54,14 +54,17 @@ export class SpanningCalls {
   /** Returns the promise of the result on the first thread, and nothing on the others. */
   run(route: SpanningRoute, time: number, method: () => unknown): Promise<unknown> | undefined {
     const { partition, packing, admits, send } = this.#options;
-    let part: Part;
+    let part: CallPart;
     try {
       const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
       part = { time, content: encodePayload(packing.wrap(this.#contentOf(route, method)), rules) };
     } catch (error) {
       part = { time, error: packing.pack(error, "omit") };
     }
-    if (partition > 0) return void send(part);
+    if (partition > 0) {
+      send(part);
+      return undefined;
+    }
     // This thread has skipped those calls, because their deadlines had passed.
     for (const [earlier, { onComplete }] of this.#calls)
       if (earlier < time && onComplete === undefined) this.#calls.delete(earlier);
@@ -71,7 +74,7 @@ export class SpanningCalls {
     return complete.then(() => this.#combine(route, call.parts, method));
   }
 
-  receive(part: Part): void {
+  receive(part: CallPart): void {
     const call = this.#callAt(part.time);
     if (call.parts.push(part) < this.#options.partitions) return;
     this.#calls.delete(part.time);
@@ -82,8 +85,8 @@ export class SpanningCalls {
     return this.#calls.getOrInsertComputed(time, () => ({ parts: [] }));
   }
 
-  #field(name: string): KeyedField {
-    return this.#options.fields.get(name) as KeyedField;
+  #field(name: string): OwnedField {
+    return this.#options.fields.get(name) as OwnedField;
   }
 
   #contentOf(route: SpanningRoute, method: () => unknown): Content {
@@ -108,7 +111,7 @@ export class SpanningCalls {
     }
   }
 
-  #combine(route: SpanningRoute, parts: readonly Part[], method: () => unknown): unknown {
+  #combine(route: SpanningRoute, parts: readonly CallPart[], method: () => unknown): unknown {
     const { packing } = this.#options;
     const contents = parts.map(({ content, error }) => {
       if (content === undefined) throw packing.unpack(error as Uint8Array);

@@ -23,7 +23,7 @@ export interface Entries {
   readonly values: readonly unknown[];
 }
 
-export class KeyedField {
+export class OwnedField {
   readonly #name: string;
   readonly #rules: KeyRules;
   readonly #write: (value: unknown) => void;
@@ -100,7 +100,11 @@ export class KeyedField {
       Object.defineProperty(checked, method, { value });
     }
     const clear = Reflect.get(base, "clear") as () => void;
-    Object.defineProperty(checked, "clear", { value: () => (times?.clear(), clear.call(collection)) });
+    const clearBoth = (): void => {
+      times?.clear();
+      clear.call(collection);
+    };
+    Object.defineProperty(checked, "clear", { value: clearBoth });
     return Object.setPrototypeOf(collection, checked) as object;
   }
 

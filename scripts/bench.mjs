@@ -29,6 +29,11 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       before: [BUILD],
       command: tsx("bench/search/main.ts"),
     },
+    game: {
+      about: "samples/game beside its plain class and node:cluster, over WebSockets",
+      before: [BUILD],
+      command: tsx("bench/game/main.ts"),
+    },
     "in-place": {
       about: "samples/bft with Ahead, beside its plain code and a Piscina pool that keeps the order",
       before: [BUILD],

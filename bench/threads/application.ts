@@ -37,7 +37,7 @@ interface OtherFolders {
 }
 
 export class Application {
-  readonly #project = createEmptyProject(["fastify", "minisearch", "piscina", "tsx"]);
+  readonly #project = createEmptyProject(["fastify", "minisearch", "pino", "piscina", "tsx", "ws", "zod"]);
   readonly #program: string;
   readonly #service: string;
 
@@ -67,11 +67,11 @@ export class Application {
   }
 
   /** Starts the program's module `contender`. The form `sources` runs it with tsx, and `registered` adds the loader. */
-  fork(kind: string, form: Form = "compiled"): ChildProcess {
-    const cwd = this.#project;
-    if (form === "compiled") return fork(`dist/${this.#program}/contender.js`, [kind], { cwd, execArgv: [] });
+  fork(kind: string, form: Form = "compiled", variables: NodeJS.ProcessEnv = {}): ChildProcess {
+    const options = { cwd: this.#project, env: { ...process.env, ...variables } };
+    if (form === "compiled") return fork(`dist/${this.#program}/contender.js`, [kind], { ...options, execArgv: [] });
     const loader = form === "registered" ? ["--import", "riven/register"] : [];
-    return fork(`src/${this.#program}/contender.ts`, [kind], { cwd, execArgv: ["--import", "tsx", ...loader] });
+    return fork(`src/${this.#program}/contender.ts`, [kind], { ...options, execArgv: ["--import", "tsx", ...loader] });
   }
 
   async start(kind: Kind, form?: Form): Promise<Contender> {

@@ -36,6 +36,7 @@ const guide = [
     items: pagesOf("docs/guides", [
       "in-place",
       "service",
+      "sockets",
       "adopt",
       "projects",
       "call",

@@ -1,6 +1,6 @@
 /** Each application has a top-level `await`, so it runs in a process of its own, as its README starts it. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { InjectOptions } from "fastify";
@@ -26,7 +26,7 @@ function add(workspace: string, id: string, text: string): InjectOptions {
   return { method: "POST", url: `/workspaces/${workspace}/documents`, payload: { id, title: id, text } };
 }
 
-it.each(["wiki", "search"])("samples/%s has no diagnostics, and matches its committed output", (sample) => {
+it.each(["wiki", "search", "game"])("samples/%s has no diagnostics, and matches its committed output", (sample) => {
   expect(compiled(sample).diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
   expectCommitted(compiled(sample));
 });
@@ -55,6 +55,32 @@ describe("samples/wiki", () => {
   itNightly("keeps its pages across a restart", () => {
     send("wiki", save("tea", "boil", 0));
     expect(send("wiki", { url: "/pages/tea" })).toEqual([[200, { revision: 1, text: "boil" }]]);
+  });
+});
+
+describe("samples/game", () => {
+  it("pushes a room's events in order, keeps the codes of errors, and saves the scores", () => {
+    const file = join(data, "scores.json");
+    writeFileSync(file, JSON.stringify([["u1", 4]]));
+    const env = { ...process.env, DATA_FILE: file, LOG_LEVEL: "silent" };
+    const argv = ["--import", "tsx", "test/samples/game/playGame.ts"];
+    expect(JSON.parse(execFileSync(process.execPath, argv, { env, encoding: "utf8", stdio: "pipe" }))).toEqual({
+      messages: [
+        { type: "welcome" },
+        { type: "ack", error: "BAD_INPUT" },
+        { type: "route", user: "u1", steps: 1 },
+        { type: "ack", seq: 1 },
+        expect.objectContaining({ type: "tick", positions: { u1: 1 } }),
+      ],
+      refusals: ["NO_USER", "NO_ROOM"],
+      lobby: [
+        ["a", 1],
+        ["b", 0],
+        ["c", 0],
+      ],
+      leaderboard: [{ user: "u1", score: 5 }],
+    });
+    expect(JSON.parse(readFileSync(file, "utf8"))).toEqual([["u1", 5]]);
   });
 });
 

@@ -42,7 +42,7 @@ export function compileForThreads(open: OpenProject, options: CompileOptions = {
   return options.fixes === true ? withFixes(open, result, options, compileForThreads) : result;
 }
 
-/** Adds the checks and the files that `emit: false` has left out. */
+/** Adds the checks and the files that `emit: false` has omitted. */
 export function withOutputForThreads(open: OpenProject, result: CompileResult, options: CompileOptions): CompileResult {
   const proved = provedAmong(result.services);
   if (proved.length === 0) return withOutput(open, result, options);
@@ -77,11 +77,11 @@ function analyse(open: OpenProject, services: readonly DecoratedClass[], options
   };
   const hosted = interpret(unproved);
   const own = [...declared, ...checkOptions(open, services, proofs)];
-  // A mistake in a declaration, such as a type error, says nothing about the keys.
+  // An error in a declaration, such as a type error, says nothing about the keys.
   const refuses = ({ diagnostics }: CompileResult): boolean =>
     withoutRepeats([...own, ...diagnostics.filter(isError)]).length > withoutRepeats(own).length;
   const isToBlame = (proof: Proof): boolean => unproved.length === 1 || refuses(interpret([proof]));
-  // The proof asks for less than the interpreter does, so its advice is the easier to follow.
+  // The proof asks for less than the interpreter does, so its help is the easier to follow.
   const refused = refuses(hosted)
     ? unproved.filter((proof) => proof.verdict.kind === "refused" && isToBlame(proof))
     : [];
@@ -92,7 +92,7 @@ function analyse(open: OpenProject, services: readonly DecoratedClass[], options
     ...proofs.flatMap(({ verdict }) => verdict.errors),
     ...refused.flatMap(({ verdict }) => (verdict.kind === "refused" ? verdict.diagnostics : [])),
   ];
-  // The interpreter reports the comments' own mistakes if it reads all.
+  // The interpreter reports malformed comments if it reads all.
   const shown = isAllInterpreted ? ofProofs : applySuppressions(open, ofProofs, { mayBeUnused: true });
   return {
     ...hosted,

@@ -16,7 +16,7 @@ import { compileProject, emitOutput } from "./pipeline.ts";
 /** Extends the result of `compileForThreads`. The diagnostics stay as they are. */
 export function withClusters(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   if (result.diagnostics.some(isError)) return result;
-  const marked = markThreadsOnly(result, (service) => findObstacle(open, service));
+  const marked = markThreadsOnly(result, (service) => findBlocker(open, service));
   const proved = provedAmong(marked.services);
   const candidates = proved.filter(({ threadsOnly }) => threadsOnly === undefined);
   if (candidates.length === 0) return marked;
@@ -46,7 +46,7 @@ function markThreadsOnly(result: CompileResult, why: (service: ProvedService) =>
 }
 
 /** Finds what no cluster supports, so that the interpreter need not run. */
-function findObstacle({ sources }: OpenProject, { name, plain }: ProvedService): string | undefined {
+function findBlocker({ sources }: OpenProject, { name, plain }: ProvedService): string | undefined {
   const [method] = Object.entries(plain.methods).find(([, { parameters }]) => parameters.some(isHandle)) ?? [];
   if (method !== undefined) return `\`${method}\` takes a handle`;
   const declaration = roleDeclarations(sources).find((role) => role.name === name);

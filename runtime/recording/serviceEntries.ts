@@ -1,9 +1,31 @@
 /** What a recording holds of the calls on a service's plain class. */
-import { types } from "node:util";
+import { inspect, types } from "node:util";
+import type { HandleSchema } from "../../decorators/schema.ts";
 import type { RecordedEntry } from "./recorder.ts";
 
-/** The environment variable that lists the methods to record, as JSON, by the name of their service. */
+/** The environment variable that holds the {@link RecordedSignatures} of each service, as JSON, by its name. */
 export const RECORDED_METHODS_VARIABLE = "RIVEN_RECORDED_METHODS";
+
+/** For each parameter, its methods if it is a handle. */
+export type Handles = readonly (HandleSchema | null)[];
+
+export interface RecordedSignatures {
+  readonly parameters: Handles;
+  readonly methods: { readonly [method: string]: Handles };
+}
+
+/** What a method of a handle has resolved with. */
+export interface HandleAnswer {
+  readonly method: string;
+  /** See {@link printQuestion}. */
+  readonly question: string;
+  readonly value: Arguments[number];
+}
+
+/** Identifies the arguments of a call on a handle. */
+export function printQuestion(args: readonly unknown[]): string {
+  return inspect(args, { depth: 4, breakLength: Infinity });
+}
 
 /** For each instance. A test with more is usually a loop, whose later rounds add little. */
 export const MOST_CALLS = 100;
@@ -15,12 +37,14 @@ export type ServiceEntry = { readonly instance: string } & (
   | { readonly kind: "constructed"; readonly service: string; readonly args: Arguments }
   | { readonly kind: "called"; readonly method: string; readonly args: Arguments }
   | { readonly kind: "returned"; readonly call: number; readonly ids: readonly string[] }
+  | { readonly kind: "answered"; readonly answer: HandleAnswer }
 );
 
 /** The life of one instance. */
 export interface ServiceRecording {
   readonly args: Arguments;
   readonly calls: readonly { readonly method: string; readonly args: Arguments; readonly ids: readonly string[] }[];
+  readonly answers: readonly HandleAnswer[];
 }
 
 export function recordingsOf(service: string, entries: readonly RecordedEntry[]): readonly ServiceRecording[] {
@@ -31,7 +55,8 @@ export function recordingsOf(service: string, entries: readonly RecordedEntry[])
     const calls = later
       .filter((entry) => entry.kind === "called")
       .map(({ method, args }, call) => ({ method, args, ids: ids.get(call) ?? [] }));
-    return calls.length === 0 ? [] : [{ args: first.args, calls }];
+    const answers = later.flatMap((entry) => (entry.kind === "answered" ? entry.answer : []));
+    return calls.length === 0 ? [] : [{ args: first.args, calls, answers }];
   });
 }
 

@@ -12,7 +12,7 @@ export interface OpenProject {
   /** The files that are part of the protocol, sorted by path. */
   readonly sources: readonly SourceFile[];
   /** The services in these files that run plain, and that the analysis takes for ordinary classes. */
-  readonly leftOut?: ReadonlySet<string>;
+  readonly omitted?: ReadonlySet<string>;
   /** `riven.plan.ts`, when there is one. */
   readonly plan: SourceFile | undefined;
   /** Results of earlier readings, present when the protocol stays open during editing. */

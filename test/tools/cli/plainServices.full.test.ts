@@ -11,16 +11,16 @@ const cwd = writeTemporaryProject({
     import { uniqueId } from "./library.js";
     @Service({ isolated: ["last"] }) export class Tickets {
       private readonly last = new Map<string, number>();
-      constructor(private readonly step: number) {}
-      @Ask() take(queue: string, tell: (ticket: number) => void): number {
-        const ticket = uniqueId() * this.step;
+      constructor(private readonly step: number, private readonly prices: { of(queue: string): Promise<number> }) {}
+      @Ask() async take(queue: string, tell: (ticket: number) => void): Promise<number> {
+        const ticket = uniqueId() * this.step + (await this.prices.of(queue));
         this.last.set(queue, ticket);
         tell(ticket);
         return ticket;
       }
     }`,
   "test.ts": `import { Tickets } from "./tickets/tickets.ts";
-    new Tickets(7).take("a", () => undefined);`,
+    await new Tickets(7, { of: async () => 100 }).take("a", () => undefined);`,
 });
 // The cache holds the recorded calls.
 mkdirSync(join(cwd, "node_modules"));
@@ -43,7 +43,7 @@ it.each(["up", "run", "plan", "bench", "viz"])("names the cause when it refuses 
 
 it("refutes `isolated` with the recorded call of a test that uses one key", async () => {
   const { exitCode, out, err } = await run("verify", "tickets", "--", process.execPath, "test.ts");
-  expect(out + err).toMatch(/RVN432[^]*on one thread, the last one returns 14\.[^]*on two threads, it returns 7\./);
+  expect(out + err).toMatch(/RVN432[^]*on one thread, the last one returns 114\.[^]*on two threads, it returns 107\./);
   expect(exitCode).toBe(1);
   expect((await run("build", "tickets", "--no-verify")).exitCode).toBe(0);
 });

@@ -34,7 +34,7 @@ export interface ServicePlanOptions {
 
 const METHOD = "The gain is priced from a profile, and needs many calls in flight; riven bench measures it.";
 
-/** A profile needs the model of a role, so a service that runs on threads only is left out. */
+/** A profile needs the model of a role, so a service that runs on threads only is omitted. */
 export function analyseForPlanning(
   open: OpenProject,
   options: CompileOptions,

@@ -21,10 +21,10 @@ export function describeTests(
     const { recorded, generated, neverReturned } = report;
     const kinds = Object.entries({ recorded, generated }).filter(([, calls]) => calls > 0);
     const calls = kinds.map(([kind, number]) => count(number, `${kind} call`)).join(" and ");
-    const advice = recorded === 0 ? ` To add the calls of your tests, run ${record}.` : "";
+    const help = recorded === 0 ? ` To add the calls of your tests, run ${record}.` : "";
     return [
       `${colours.green("tested")}: ${name} answered ${calls} alike on one thread and on two${cached ? " (cached)" : ""}.`,
-      ...(neverReturned.length === 0 ? [] : [`No call got a result from ${neverReturned.join(", ")}.${advice}`]),
+      ...(neverReturned.length === 0 ? [] : [`No call got a result from ${neverReturned.join(", ")}.${help}`]),
     ];
   };
   const result = tested.map((service) => {

@@ -1,8 +1,11 @@
 /** `riven verify` for plain services, which are tested on real threads, with the recorded calls of a command if there is one. */
+import type { PlainMethod, PlainService } from "../../../decorators/plainService.ts";
 import { count, isError } from "../../../plugin/diagnostics/index.ts";
 import type { CompileResult } from "../../../plugin/internal.ts";
 import {
+  type Handles,
   readRecording,
+  type RecordedSignatures,
   RECORDED_METHODS_VARIABLE,
   RECORDING_VARIABLE,
   recordingsOf,
@@ -36,7 +39,7 @@ export async function recordAndTest(
   if (command.length > 0) advise(`Recording ${line}`);
   const directory = temporaryDirectory("riven-recording-");
   try {
-    const methods = Object.fromEntries(services.map(({ name, plain }) => [name, Object.keys(plain.methods)]));
+    const methods = Object.fromEntries(services.map(({ name, plain }) => [name, signaturesOf(plain)]));
     const variables = { [RECORDING_VARIABLE]: directory.path, [RECORDED_METHODS_VARIABLE]: JSON.stringify(methods) };
     const failure = await runUserCommand(command, { cwd: io.cwd, variables, preload: PRELOAD, write: io.err });
     const notTested = (why: string): Outcome => ({
@@ -58,4 +61,11 @@ export async function recordAndTest(
   } finally {
     directory.release();
   }
+}
+
+function signaturesOf(service: PlainService): RecordedSignatures {
+  const handlesOf = ({ parameters }: Pick<PlainMethod, "parameters">): Handles =>
+    parameters.map(({ handle }) => handle ?? null);
+  const methods = Object.entries(service.methods).map(([name, method]) => [name, handlesOf(method)] as const);
+  return { parameters: handlesOf(service), methods: Object.fromEntries(methods) };
 }

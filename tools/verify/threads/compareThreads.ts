@@ -8,6 +8,7 @@
  * Real clocks and random sources make results differ too, so a difference counts only if it survives several repetitions.
  */
 import { inspect, types } from "node:util";
+import { availableCores } from "../../../runtime/index.ts";
 import { errorText } from "../../errorText.ts";
 import type { Difference, ThreadTestJob, ThreadTestReport } from "./job.ts";
 import { runScenario, type Outcome, type Run, type Subject } from "./runScenario.ts";
@@ -26,28 +27,33 @@ export async function compareThreads(
   { recordings, generates }: Pick<ThreadTestJob, "recordings" | "generates">,
 ): Promise<Omit<ThreadTestReport, "inputs">> {
   const { service } = subject;
-  const generated = generates ? tryGenerating(() => generatedScenario(service)) : undefined;
+  const answers = recordings.flatMap((recording) => recording.answers);
+  const generated = generates ? tryGenerating(() => generatedScenario(service, answers)) : undefined;
   const recorded = recordings.map((recording) => recordedScenario(recording, service));
   const scenarios = [...recorded, ...(generated === undefined ? [] : [generated])];
   const [hanging, returned] = [new Set<string>(), new Set<string>()];
   const counts = { recorded: 0, generated: 0 };
   let failure: string | undefined;
-  let difference: Difference | undefined;
-  for (const scenario of scenarios) {
-    try {
-      const { made, run } = await runFirst(subject, scenario, hanging, BUDGET / scenarios.length);
-      difference = await findDifference(subject, made, run);
-      for (const [index, { method, isRepeated }] of made.calls.entries()) {
-        if ("value" in (run.outcomes[index] ?? {})) returned.add(method);
-        if (isRepeated !== true) counts[scenario === generated ? "generated" : "recorded"] += 1;
-      }
-    } catch (error) {
-      failure ??= errorText(error);
+  const differences: (Difference | undefined)[] = [];
+  const test = async (scenario: Scenario): Promise<void> => {
+    const { made, run } = await runFirst(subject, scenario, hanging, BUDGET / scenarios.length);
+    differences.push(await findDifference(subject, made, run));
+    for (const [index, { method, isRepeated }] of made.calls.entries()) {
+      if ("value" in (run.outcomes[index] ?? {})) returned.add(method);
+      if (isRepeated !== true) counts[scenario === generated ? "generated" : "recorded"] += 1;
     }
-    if (difference !== undefined) break;
-  }
+  };
+  const pending = scenarios.values();
+  const testPending = async (): Promise<void> => {
+    for (const scenario of pending) {
+      if (differences.some(Boolean)) return;
+      await test(scenario).catch((error: unknown) => (failure ??= errorText(error)));
+    }
+  };
+  // Most of the time goes to starting threads. But runs with real I/O would disturb each other.
+  await Promise.all(Array.from({ length: generates ? availableCores() : 1 }, testPending));
   const neverReturned = Object.keys(service.methods).filter((method) => !returned.has(method));
-  return { ...counts, neverReturned, failure, difference };
+  return { ...counts, neverReturned, failure, difference: differences.find(Boolean) };
 }
 
 /** Runs a scenario on one thread, and returns the part of it that ends in time. It adds to the methods that hang. */
@@ -103,13 +109,18 @@ function flatten(outcome: Outcome): ReadonlyMap<string, string> {
   const parts = new Map<string, string>();
   const visit = (value: unknown, path: string, outer: readonly unknown[]): void => {
     const children = outer.includes(value) ? undefined : childrenOf(value);
-    parts.set(path, children === undefined ? inspect(value, WHOLE) : `${String(children.length)} parts`);
+    parts.set(
+      path,
+      children === undefined ? inspect(value, WHOLE).replaceAll(DRAWN_UUID, "") : `${String(children.length)} parts`,
+    );
     for (const [index, child] of children?.entries() ?? []) visit(child, `${path}.${String(index)}`, [...outer, value]);
   };
   visit(outcome, "", []);
   return parts;
 }
 
+/** Such a value always differs, and finding that out would take another run. */
+const DRAWN_UUID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g;
 const WHOLE = { maxStringLength: null, maxArrayLength: null };
 
 function childrenOf(value: unknown): readonly unknown[] | undefined {

@@ -1,8 +1,8 @@
 /** Makes the calls of a scenario on a new instance of a service, one after the other. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PlainParameter, PlainService } from "../../../decorators/plainService.ts";
-import { idsIn } from "../../../runtime/recording/index.ts";
-import type { Call, Scenario } from "./scenarios.ts";
+import { idsIn, printQuestion } from "../../../runtime/recording/index.ts";
+import { decodeValue, type Call, type Scenario } from "./scenarios.ts";
 
 export interface Started {
   readonly methods: { readonly [method: string]: (...args: readonly unknown[]) => Promise<unknown> };
@@ -38,7 +38,7 @@ export interface RunSettings {
 export async function runScenario(subject: Subject, scenario: Scenario, settings: RunSettings): Promise<Run> {
   const { threads, pause = 0, budget = Infinity, patience } = settings;
   const { service } = subject;
-  const started = await subject.start(withStandIns(scenario.args, service.parameters), threads);
+  const started = await subject.start(withStandIns(scenario.args, service.parameters, scenario), threads);
   const outcomes: Outcome[] = [];
   const drawn = { first: new Map<unknown, unknown>(), repeated: new Map<unknown, unknown>() };
   let [spent, slowest] = [0, 0];
@@ -46,7 +46,11 @@ export async function runScenario(subject: Subject, scenario: Scenario, settings
     if (spent > budget && call.isRepeated !== true) break;
     if (pause > 0) await sleep(pause);
     const ids = call.isRepeated === true ? drawn.repeated : drawn.first;
-    const args = withStandIns(replaceIds(call.args, ids) as unknown[], service.methods[call.method]?.parameters ?? []);
+    const args = withStandIns(
+      replaceIds(call.args, ids) as unknown[],
+      service.methods[call.method]?.parameters ?? [],
+      scenario,
+    );
     const begun = performance.now();
     const outcome = await within(patience, outcomeOf(started, call.method, args));
     if (outcome === undefined) {
@@ -90,13 +94,24 @@ function replaceIds(value: unknown, ids: ReadonlyMap<unknown, unknown>, outer: r
   return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, inner(part)]));
 }
 
-/** Gives each handle an object whose methods do nothing. */
-function withStandIns(args: readonly unknown[], parameters: readonly PlainParameter[]): readonly unknown[] {
+/** Gives each handle an object that only repeats recorded answers. It has no state, so the order of its calls does not matter. */
+function withStandIns(
+  args: readonly unknown[],
+  parameters: readonly PlainParameter[],
+  { answers }: Scenario,
+): readonly unknown[] {
+  const answer = (method: string, given: readonly unknown[]): unknown => {
+    const known = answers.filter((recorded) => recorded.method === method);
+    const question = printQuestion(given);
+    return decodeValue((known.find((recorded) => recorded.question === question) ?? known[0])?.value ?? null);
+  };
   return args.map((value, index) => {
     const handle = parameters[index]?.handle;
     if (handle === undefined) return value;
-    const inert = (result: string | undefined) => (): unknown => (result === "promise" ? Promise.resolve() : undefined);
-    const methods = Object.entries(handle).map(([name, result]) => [name, inert(result)] as const);
-    return "" in handle ? inert(handle[""]) : Object.fromEntries(methods);
+    const standIn =
+      (method: string) =>
+      (...given: unknown[]): unknown =>
+        handle[method] === "promise" ? Promise.resolve(answer(method, given)) : undefined;
+    return "" in handle ? standIn("") : Object.fromEntries(Object.keys(handle).map((name) => [name, standIn(name)]));
   });
 }

@@ -2,7 +2,7 @@
 import { deserialize } from "node:v8";
 import type { KeyTerm, PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
 import { type Choose, evaluateKey, partitionOf } from "../../../runtime/index.ts";
-import type { ServiceRecording } from "../../../runtime/recording/index.ts";
+import type { HandleAnswer, ServiceRecording } from "../../../runtime/recording/index.ts";
 import { streamsOf } from "../../simulator/schedulers/streams.ts";
 import { generateValue, UninhabitedError, type ValueSource } from "../../simulator/workload/generateValue.ts";
 
@@ -18,6 +18,11 @@ export interface Call {
 export interface Scenario {
   readonly args: readonly unknown[];
   readonly calls: readonly Call[];
+  readonly answers: readonly HandleAnswer[];
+}
+
+export function decodeValue(text: string | null): unknown {
+  return text === null ? undefined : deserialize(Buffer.from(text, "base64"));
 }
 
 /** Returns the thread, of two, that owns a key. */
@@ -27,8 +32,7 @@ function ownerOf(key: string | number): number {
 
 /** Each call is followed by its repetition, so that any prefix uses both threads. */
 export function recordedScenario(recording: ServiceRecording, service: PlainService): Scenario {
-  const decode = (args: ServiceRecording["args"]): readonly unknown[] =>
-    args.map((text): unknown => (text === null ? undefined : deserialize(Buffer.from(text, "base64"))));
+  const decode = (args: ServiceRecording["args"]): readonly unknown[] => args.map(decodeValue);
   const secondKeys = new Map<unknown, unknown>();
   const calls = recording.calls.flatMap(({ method, args, ids }): readonly Call[] => {
     // The class may have changed since the recording.
@@ -41,7 +45,7 @@ export function recordedScenario(recording: ServiceRecording, service: PlainServ
     const repeated = underSecondKey(decode(args), described, secondKeys);
     return [call, { ...call, args: repeated, isRepeated: true }];
   });
-  return { args: decode(recording.args), calls };
+  return { args: decode(recording.args), calls, answers: recording.answers };
 }
 
 /** Changes the first part of the key, in place. */
@@ -100,7 +104,7 @@ const SETTING = 100;
  *
  * @throws UninhabitedError if the constructor needs a value that cannot be generated.
  */
-export function generatedScenario(service: PlainService): Scenario {
+export function generatedScenario(service: PlainService, answers: readonly HandleAnswer[]): Scenario {
   const choose: Choose = streamsOf(1).schedule;
   const onBoth = <T extends string | number>(values: readonly T[]): readonly T[] =>
     [0, 1].flatMap((thread) => values.find((value) => ownerOf(value) === thread) ?? []);
@@ -126,7 +130,7 @@ export function generatedScenario(service: PlainService): Scenario {
   }
   const setting: ValueSource = { choose: () => 0, definitions, string: () => "a", number: () => SETTING };
   const args = service.parameters.map((parameter) => (parameter.optional ? undefined : generate(parameter, setting)));
-  return { args, calls };
+  return { args, calls, answers };
 }
 
 /** A handle gets its stand-in when the call is made. */

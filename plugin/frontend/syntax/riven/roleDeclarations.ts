@@ -23,9 +23,9 @@ export function roleDeclarations(sources: readonly SourceFile[]): readonly Decor
 /** Lists the roles of a project, without the services that it leaves out. */
 export function analysedRoles(open: {
   readonly sources: readonly SourceFile[];
-  readonly leftOut?: ReadonlySet<string>;
+  readonly omitted?: ReadonlySet<string>;
 }): readonly DecoratedClass[] {
-  return roleDeclarations(open.sources).filter(({ name }) => open.leftOut?.has(name) !== true);
+  return roleDeclarations(open.sources).filter(({ name }) => open.omitted?.has(name) !== true);
 }
 
 /** Returns the role that a class declares, if any. */

@@ -51,7 +51,11 @@ function recordingOf(
   ...calls: readonly (readonly [method: string, args: unknown[], ids?: string[]])[]
 ): ServiceRecording {
   const encode = (value: unknown): string => serialize(value).toString("base64");
-  return { args: [], calls: calls.map(([method, args, ids = []]) => ({ method, args: args.map(encode), ids })) };
+  return {
+    args: [],
+    answers: [],
+    calls: calls.map(([method, args, ids = []]) => ({ method, args: args.map(encode), ids })),
+  };
 }
 
 const sharedCounter = (): Methods => {

@@ -8,7 +8,7 @@ import { importersOf, openModules } from "../settings/applicationModules.ts";
 import { isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
-import type { Facts } from "./facts.ts";
+import type { ServiceFacts } from "./facts.ts";
 import { PointsTo } from "./pointsTo/evaluate.ts";
 import { cellOf, reachableFrom } from "./pointsTo/heap.ts";
 import { exportOf, type TopLevels, type Variable } from "./topLevel.ts";
@@ -19,7 +19,7 @@ export interface ApplicationWrite {
   readonly isCertain: boolean;
 }
 
-export function findApplicationWrites(facts: Facts, { compared }: TopLevels): readonly ApplicationWrite[] {
+export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLevels): readonly ApplicationWrite[] {
   const { open, modules, role } = facts.service;
   const exposed = compared.filter((variable) => isExposed(variable, facts));
   if (exposed.length === 0) return [];
@@ -34,7 +34,9 @@ export function findApplicationWrites(facts: Facts, { compared }: TopLevels): re
   if (first === undefined) return [];
   const applicationFiles = new Set<ts.Node>(roots);
   // A framework calls most functions of an application.
-  const pointsTo = new PointsTo(program, first.endOfFileToken, (code) => applicationFiles.has(code.getSourceFile()));
+  const pointsTo = new PointsTo(program, first.endOfFileToken, {
+    isCalled: (code) => applicationFiles.has(code.getSourceFile()),
+  });
   const { heap, variables: scopes } = pointsTo;
   for (const file of evaluationOrder(program, roots).files)
     scopes.moduleFrame(file, loaded.has(file.fileName) ? "load" : "outside");
@@ -73,13 +75,13 @@ export function findApplicationWrites(facts: Facts, { compared }: TopLevels): re
 }
 
 /** Tests whether an export could lead to a write, because opening the application takes time. */
-function isExposed({ declaration, name, values }: Variable, facts: Facts): boolean {
+function isExposed({ declaration, name, values }: Variable, facts: ServiceFacts): boolean {
   const { open, classes } = facts.service;
   const hasFields = ts.isClassDeclaration(declaration) && declaration.members.some(isStatic);
   if ((values.length > 0 || hasFields) && exportOf(declaration, open.checker) !== undefined) return true;
   return nodesIn(declaration.getSourceFile()).some((node) => {
     if (!ts.isIdentifier(node) || node.text !== name || node.parent === declaration) return false;
-    const member = ts.findAncestor(node, (outer) => classes.some((one) => one === outer.parent));
+    const member = ts.findAncestor(node, (outer) => classes.some((owner) => owner === outer.parent));
     const isOfInstance = member !== undefined && !isStatic(member);
     return !isOfInstance && (values.length > 0 || isAssigned(node));
   });

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import type { Parameters } from "./facts.ts";
+import type { ServiceParameters } from "./facts.ts";
 import type { ServiceClass } from "./serviceClass.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { ServiceClass } from "./serviceClass.ts";
  */
 export function reportEntity(
   service: ServiceClass,
-  parameters: Parameters,
+  parameters: ServiceParameters,
   cause: ts.Node,
   needsPromise: boolean,
 ): Diagnostic {
@@ -32,20 +32,20 @@ export function reportEntity(
 
 function printWrapper(
   { role: { name }, methods, open: { checker } }: ServiceClass,
-  parameters: Parameters,
+  parameters: ServiceParameters,
   needsPromise: boolean,
 ): string {
   const lists = [parameters.ofConstructor, ...parameters.ofMethods.values()];
   let key = "key";
   while (lists.flat().some(({ described }) => described.name === key)) key += "_";
-  const declare = (list: Parameters["ofConstructor"]): readonly string[] =>
+  const declare = (list: ServiceParameters["ofConstructor"]): readonly string[] =>
     list.map(
       ({ described, type }) =>
         `${described.name}${described.optional ? "?" : ""}: ${checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation)}`,
     );
-  const pass = (list: Parameters["ofConstructor"], prefix = ""): string =>
+  const pass = (list: ServiceParameters["ofConstructor"], prefix = ""): string =>
     list.map(({ described }) => prefix + described.name).join(", ");
-  const fields = declare(parameters.ofConstructor).map((one) => `private readonly ${one}`);
+  const fields = declare(parameters.ofConstructor).map((parameter) => `private readonly ${parameter}`);
   const forward = (method: string): readonly string[] => {
     const list = parameters.ofMethods.get(method) ?? [];
     return [

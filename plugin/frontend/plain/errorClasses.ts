@@ -19,18 +19,21 @@ export function errorClassesOf({ open: { program, checker }, modules, node }: Se
   const statements = modules.flatMap((file) => [...file.statements]);
   const own = statements
     .filter(ts.isClassDeclaration)
-    .filter((one) => one !== node && baseOf(one) !== undefined && isErrorType(checker, checker.getTypeAtLocation(one)))
-    .flatMap((one) => exportOf(one, checker) ?? []);
+    .filter(
+      (owner) =>
+        owner !== node && baseOf(owner) !== undefined && isErrorType(checker, checker.getTypeAtLocation(owner)),
+    )
+    .flatMap((owner) => exportOf(owner, checker) ?? []);
   const specifiers = statements
     .filter(ts.isImportDeclaration)
     .filter(({ importClause }) => importClause?.phaseModifier !== ts.SyntaxKind.TypeKeyword)
     .map(({ moduleSpecifier }) => moduleSpecifier)
     .filter(ts.isStringLiteral)
     .filter(
-      (one) =>
-        !isBuiltin(one.text) &&
-        (packageNamedBy(one.text) ?? RIVEN) !== RIVEN &&
-        projectFile(program, one) === undefined,
+      (statement) =>
+        !isBuiltin(statement.text) &&
+        (packageNamedBy(statement.text) ?? RIVEN) !== RIVEN &&
+        projectFile(program, statement) === undefined,
     );
   const ofPackage = (specifier: ts.StringLiteral): readonly ModuleExport[] => {
     const file = checker.getSymbolAtLocation(specifier)?.declarations?.find(ts.isSourceFile);
@@ -38,14 +41,14 @@ export function errorClassesOf({ open: { program, checker }, modules, node }: Se
     const isExact =
       file !== undefined &&
       !file.fileName.includes("/@types/") &&
-      !file.statements.some((one) => ts.isExportAssignment(one) && one.isExportEquals);
+      !file.statements.some((statement) => ts.isExportAssignment(statement) && statement.isExportEquals);
     if (!isExact) return [];
     const createsErrors = (symbol: ts.Symbol): boolean =>
       (symbol.flags & ts.SymbolFlags.Value) !== 0 &&
       checker
         .getTypeOfSymbol(symbol)
         .getConstructSignatures()
-        .some((one) => isErrorType(checker, one.getReturnType()));
+        .some((signature) => isErrorType(checker, signature.getReturnType()));
     const found = [...valueExports(file, checker)].filter(
       ([symbol, name]) => LIKELY.test(name) && createsErrors(symbol),
     );

@@ -7,54 +7,55 @@ import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { accessedName, ARGUMENT, PointsTo } from "./pointsTo/evaluate.ts";
 import { cellOf, createFrame, PROTOTYPE, reachableFrom } from "./pointsTo/heap.ts";
-import type { Effect, EffectKind, HeapObject, Phase, Values } from "./pointsTo/heap.ts";
+import type { SideEffect, EffectKind, AbstractObject, Phase, Values } from "./pointsTo/heap.ts";
 import { SERVICE } from "./pointsTo/methods.ts";
 import type { ServiceClass } from "./serviceClass.ts";
-import type { Parameter } from "./signatures.ts";
+import type { ServiceParameter } from "./signatures.ts";
 
-export interface Parameters {
-  readonly ofConstructor: readonly Parameter[];
-  readonly ofMethods: ReadonlyMap<string, readonly Parameter[]>;
+export interface ServiceParameters {
+  readonly ofConstructor: readonly ServiceParameter[];
+  readonly ofMethods: ReadonlyMap<string, readonly ServiceParameter[]>;
 }
 
-export interface KeyedField {
+export interface KeyedCollection {
   readonly kind: "Map" | "Set" | "record";
   /** The expression that creates it. */
   readonly value: ts.Node;
 }
 
-export class Facts {
+export class ServiceFacts {
   readonly pointsTo: PointsTo;
   /** False if the analysis has given up. */
   readonly isComplete: boolean;
-  readonly #instances = new Set<HeapObject>();
-  readonly #effects = new Map<string, Effect[]>();
-  readonly keyed: ReadonlyMap<string, KeyedField>;
+  readonly #instances = new Set<AbstractObject>();
+  readonly #effects = new Map<string, SideEffect[]>();
+  readonly keyed: ReadonlyMap<string, KeyedCollection>;
 
   constructor(
     readonly service: ServiceClass,
-    parameters: Parameters,
+    parameters: ServiceParameters,
+    isRead: (file: ts.SourceFile) => boolean = () => true,
   ) {
     const { open, node, modules } = service;
-    this.pointsTo = new PointsTo(open.program, node.getSourceFile().endOfFileToken);
-    for (const file of modules) this.pointsTo.variables.moduleFrame(file);
+    this.pointsTo = new PointsTo(open.program, node.getSourceFile().endOfFileToken, { isRead });
+    for (const file of modules.filter(isRead)) this.pointsTo.variables.moduleFrame(file);
     this.#addCalls(parameters);
     this.isComplete = this.pointsTo.solve();
-    for (const effect of [...this.pointsTo.heap.effects.values()].flat())
+    for (const effect of this.isComplete ? [...this.pointsTo.heap.effects.values()].flat() : [])
       cached(this.#effects, `${effect.kind} ${effect.phase}`, () => []).push(effect);
     this.keyed = new Map(
       [...service.members.keys()].flatMap((name) => this.#asKeyed(name).map((field) => [name, field])),
     );
   }
 
-  #addCalls({ ofConstructor, ofMethods }: Parameters): void {
+  #addCalls({ ofConstructor, ofMethods }: ServiceParameters): void {
     const { pointsTo, service } = this;
     const { heap, variables } = pointsTo;
     const { node } = service;
     const module = variables.moduleFrame(node.getSourceFile());
     const valuesOf = (declaration: ts.Node): Values =>
       heap.get(cellOf(variables.moduleFrame(declaration.getSourceFile()), declaration));
-    const given = ({ node: parameter, type, described: { handle }, classes }: Parameter): Values => {
+    const given = ({ node: parameter, type, described: { handle }, classes }: ServiceParameter): Values => {
       if (handle !== undefined)
         return [heap.allocate("handle", parameter, { name: "" in handle ? "function" : "object" })];
       if (isScalar(type)) return [];
@@ -69,7 +70,7 @@ export class Facts {
     };
     const constructing = createFrame(node, "construct", module);
     const instances = cellOf(constructing, "this");
-    pointsTo.addTask(constructing, () => {
+    heap.addTask(constructing, () => {
       for (const made of valuesOf(node)) {
         const instance = heap.instantiate(made, node);
         cellOf(instance, SERVICE);
@@ -78,7 +79,7 @@ export class Facts {
         heap.call([made], { node, self: [instance], operands: ofConstructor.map(given) });
       }
     });
-    pointsTo.addTask(createFrame(node, "call", module), () => {
+    heap.addTask(createFrame(node, "call", module), () => {
       const self = heap.get(instances);
       const ahead = service.options.get("ahead");
       const option = pointsTo.evaluate(ahead);
@@ -92,7 +93,7 @@ export class Facts {
   }
 
   /** A field is keyed if it begins as an empty collection, which calls change and the constructor does not. */
-  #asKeyed(name: string): readonly KeyedField[] {
+  #asKeyed(name: string): readonly KeyedCollection[] {
     const [declaration, other] = this.service.members.get(name) ?? [];
     if (declaration === undefined || other !== undefined || !ts.isPropertyDeclaration(declaration)) return [];
     const assignments = this.effects("write", "construct")
@@ -108,7 +109,7 @@ export class Facts {
     return isChanged("call") && !isChanged("construct") ? [{ kind, value }] : [];
   }
 
-  #emptyCollection(value: ts.Expression): KeyedField["kind"] | undefined {
+  #emptyCollection(value: ts.Expression): KeyedCollection["kind"] | undefined {
     if (ts.isObjectLiteralExpression(value)) return value.properties.length === 0 ? "record" : undefined;
     if (ts.isNewExpression(value) && (value.arguments ?? []).length === 0) {
       const name = this.libraryNameOf(value.expression);
@@ -134,7 +135,7 @@ export class Facts {
     return typeof meaning === "string" ? meaning : undefined;
   }
 
-  isService(object: HeapObject): boolean {
+  isService(object: AbstractObject): boolean {
     return this.#instances.has(object);
   }
 
@@ -142,7 +143,7 @@ export class Facts {
   isSelf(node: ts.Node): boolean {
     if (node.kind !== ts.SyntaxKind.ThisKeyword && node.kind !== ts.SyntaxKind.SuperKeyword) return false;
     const member = thisContainer(node);
-    const isOwn = member !== undefined && this.service.classes.some((one) => one === member.parent);
+    const isOwn = member !== undefined && this.service.classes.some((owner) => owner === member.parent);
     return (
       isOwn &&
       !ts.isClassStaticBlockDeclaration(member) &&
@@ -155,7 +156,7 @@ export class Facts {
   }
 
   /** Lists the classes of the project of which an object may be an instance. */
-  classesOf(object: HeapObject): readonly ts.ClassLikeDeclaration[] {
+  classesOf(object: AbstractObject): readonly ts.ClassLikeDeclaration[] {
     return this.pointsTo.heap
       .chainOf(object, undefined)
       .slice(1)
@@ -167,16 +168,16 @@ export class Facts {
     return [...this.#instances].flatMap((instance) => [...(instance.cells.get(name)?.values ?? [])]);
   }
 
-  #state: ReadonlySet<HeapObject> | undefined;
+  #state: ReadonlySet<AbstractObject> | undefined;
 
   /** The objects that the fields may hold. */
-  get state(): ReadonlySet<HeapObject> {
+  get state(): ReadonlySet<AbstractObject> {
     return (this.#state ??= reachableFrom(this.#instances));
   }
 
   /** Tests whether some objects hold no code, and no instance of a class that is not listed. */
   holdsOnlyData(objects: Values, classes: readonly ts.Node[]): boolean {
-    const isData = (object: HeapObject): boolean => {
+    const isData = (object: AbstractObject): boolean => {
       if (object.kind === "function" || object.kind === "handle" || object.kind === "sink") return false;
       const prototypes = object.kind === "object" ? [...(object.cells.get(PROTOTYPE)?.values ?? [])] : [];
       return prototypes.every(({ node }) => classes.includes(node));
@@ -189,7 +190,7 @@ export class Facts {
     return [...(this.pointsTo.heap.values.get(node) ?? [])];
   }
 
-  effects(kind: EffectKind, ...phases: readonly Phase[]): readonly Effect[] {
+  effects(kind: EffectKind, ...phases: readonly Phase[]): readonly SideEffect[] {
     return phases.flatMap((phase) => this.#effects.get(`${kind} ${phase}`) ?? []);
   }
 
@@ -202,7 +203,7 @@ export class Facts {
     return [...reached];
   }
 
-  effectsOf(root: ts.Node): readonly Effect[] {
+  effectsOf(root: ts.Node): readonly SideEffect[] {
     const { effects } = this.pointsTo.heap;
     const all = this.codeRunBy(root).flatMap((code) => nodesIn(code).flatMap((node) => effects.get(node) ?? []));
     return all.filter(({ phase }) => phase === "call");

@@ -6,11 +6,11 @@ import { isAccess, isUnused } from "../desugar/nodes.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
-import type { Facts, Parameters } from "./facts.ts";
+import type { ServiceFacts, ServiceParameters } from "./facts.ts";
 import { isDropped, parametersOf, UseSearch } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
 
-export function findOutParameters(facts: Facts, { ofMethods }: Parameters): readonly Diagnostic[] {
+export function findOutParameters(facts: ServiceFacts, { ofMethods }: ServiceParameters): readonly Diagnostic[] {
   const { root, checker } = facts.service.open;
   const search = new UseSearch(facts);
 
@@ -21,10 +21,10 @@ export function findOutParameters(facts: Facts, { ofMethods }: Parameters): read
     depth: number,
   ): readonly ts.Node[] | undefined {
     if (!ts.isIdentifier(parameter.name) || depth > 4) return undefined;
-    const { text } = parameter.name;
+
     const isWriting = (node: ts.Node): boolean =>
       (facts.pointsTo.heap.effects.get(node) ?? []).some(
-        ({ kind, objects }) => kind === "write" && [...objects].some((one) => one.node === argument),
+        ({ kind, objects }) => kind === "write" && [...objects].some((value) => value.node === argument),
       );
     const writesOf = (node: ts.Node): readonly ts.Node[] | undefined => {
       const { parent } = node;
@@ -36,15 +36,11 @@ export function findOutParameters(facts: Facts, { ofMethods }: Parameters): read
       if (!ts.isCallExpression(parent)) return undefined;
       if (parent.expression === node) {
         // A test before the write, as in `if (!out.includes(tag))`, does not use what was written.
-        const isGuard =
-          isAccess(node) &&
-          /^(?:has|includes)$/.test(accessedName(node) ?? "") &&
-          ts.isPrefixUnaryExpression(parent.parent) &&
-          ts.isIfStatement(parent.parent.parent);
-        if (isGuard) return [];
+        const isSearch = isAccess(node) && /^(?:has|includes)$/.test(accessedName(node) ?? "");
+        if (isSearch && ts.isPrefixUnaryExpression(parent.parent) && ts.isIfStatement(parent.parent.parent)) return [];
         return isWriting(parent) && isDropped(parent, checker) ? [parent] : undefined;
       }
-      const index = parent.arguments.findIndex((one) => one === node);
+      const index = parent.arguments.findIndex((argument) => argument === node);
       if (facts.libraryNameOf(parent.expression) === "Object.assign")
         return index === 0 && isUnused(parent) ? [parent] : undefined;
       const callee = search.calleeOf(parent);
@@ -52,16 +48,12 @@ export function findOutParameters(facts: Facts, { ofMethods }: Parameters): read
       return inner && onlyWrites(inner, argument, depth + 1);
     };
     const mentions = nodesIn(parameter.parent).filter(
-      (node) =>
-        ts.isIdentifier(node) &&
-        node.text === text &&
-        node !== parameter.name &&
-        search.declarationOf(node) === parameter,
+      (node) => node !== parameter.name && search.declarationOf(node) === parameter,
     );
     const writes = mentions
       .filter(({ parent }, at) => !ts.isPropertyAccessExpression(parent) || parent.name !== mentions[at])
       .map(writesOf);
-    return writes.every((one) => one !== undefined) ? writes.flat() : undefined;
+    return writes.every((found) => found !== undefined) ? writes.flat() : undefined;
   }
 
   const written = new Set(

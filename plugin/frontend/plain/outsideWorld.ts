@@ -4,21 +4,23 @@ import { distinctBy } from "../../model/lists.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { isCallableType, isScalar } from "../types/typeKinds.ts";
-import type { Facts } from "./facts.ts";
+import type { ServiceFacts } from "./facts.ts";
 import { encloses } from "./keys/uses.ts";
-import type { HeapObject } from "./pointsTo/heap.ts";
-import type { Problems } from "./problems.ts";
+import type { AbstractObject } from "./pointsTo/heap.ts";
+import { ANY_PACKAGE } from "./pointsTo/operations.ts";
+import type { Refusals } from "./refusals.ts";
 import type { Unread } from "./sharedState.ts";
-import type { Signatures } from "./signatures.ts";
+import type { ServiceSignatures } from "./signatures.ts";
 import type { TopLevels } from "./topLevel.ts";
 
 /** Lists the uses of packages, of native I/O and of whatever else has no model. */
-export function foreignUses(facts: Facts, { forwarded, opaque }: TopLevels): readonly Unread[] {
+export function foreignUses(facts: ServiceFacts, { forwarded, opaque }: TopLevels): readonly Unread[] {
   const { checker } = facts.service.open;
   /** Creating an error, testing a class and reading an enum or a literal constant reach no state. */
   const isHarmless = (node: ts.Node): boolean => {
     const { parent } = node;
-    if (isAccess(parent) && parent.expression === node && ts.isIdentifier(node) && isHarmless(parent)) return true;
+    const isQualifier = isAccess(parent) && parent.expression === node && ts.isIdentifier(node);
+    if (isQualifier && isHarmless(parent)) return true;
     if (
       ts.isBinaryExpression(parent) &&
       parent.right === node &&
@@ -40,63 +42,73 @@ export function foreignUses(facts: Facts, { forwarded, opaque }: TopLevels): rea
   const uses = facts
     .effects("foreign", "construct", "call")
     .filter(({ node }) => !forwarded.has(node) && !isListed(node) && !isHarmless(node));
-  return uses.map(({ node, name = "" }) => ({ what: name.includes(" ") ? name : `\`${name}\``, node }));
+  // What a package passes to a callback has no name of its own.
+  const named = uses.filter(({ name }) => name !== ANY_PACKAGE);
+  return (named.length > 0 ? named : uses).map(({ node, name = "" }) => ({
+    what: name.includes(" ") ? name : `\`${name}\``,
+    node,
+  }));
 }
 
 /** Lists what `isolated` covers, or reports it if the service makes no such promise. */
-export function checkPromise(facts: Facts, unread: readonly Unread[], problems: Problems): readonly string[] {
+export function checkPromise(facts: ServiceFacts, unread: readonly Unread[], refusals: Refusals): readonly string[] {
   const { options, role } = facts.service;
   const all = distinctBy(unread, ({ what }) => what);
   const [field] = facts.keyed.keys();
   if (!options.has("isolated"))
     for (const { what, node } of all)
-      problems.report(what, "RVN315", `\`${role.name}\` uses ${what}, which Riven does not follow`, node, {
+      refusals.report(what, "RVN315", `\`${role.name}\` uses ${what}, which Riven does not follow`, node, {
         label: "through this, one key could affect another",
         help: `wrap a function of its arguments in \`pure\`, or a logger in \`sink\`; or pass the object as an argument, so that it stays with the application. If no key affects another through it, and the application affects none, promise that with \`isolated: [${field === undefined ? "" : `"${field}"`}]\`.`,
       });
   return all.map(({ what }) => what);
 }
 
-export function checkEffects(facts: Facts, signatures: Signatures, isWhole: boolean, problems: Problems): void {
-  const { open, classes, role } = facts.service;
+export function checkEffects(
+  facts: ServiceFacts,
+  signatures: ServiceSignatures,
+
+  refusals: Refusals,
+): void {
+  const { open, classes, role, isWhole } = facts.service;
   const { checker } = open;
   const operandsOf = (node: ts.Node): readonly ts.Expression[] => (ts.isCallExpression(node) ? node.arguments : []);
   for (const { node, objects } of facts.effects("send", "call"))
     // In `setTimeout(notify)`, the argument is what is called.
-    for (const operand of operandsOf(node).filter((one) => !facts.valuesOf(one).some((value) => objects.has(value))))
+    for (const operand of operandsOf(node).filter(
+      (argument) => !facts.valuesOf(argument).some((value) => objects.has(value)),
+    ))
       signatures.checkCopy(checker.getTypeAtLocation(operand), "this argument", operand);
   for (const { node, objects } of facts.effects("sink", "call"))
     for (const operand of objects.size > 0 ? operandsOf(node) : [])
       if (isCallableType(checker.getTypeAtLocation(operand)))
-        problems.report(operand, "RVN193", "a sink cannot take a callback", operand, {
+        refusals.report(operand, "RVN193", "a sink cannot take a callback", operand, {
           label: "the sink could call this at any time",
           help: "pass data.",
         });
+  const travelsAsRecord = ({ node }: AbstractObject): boolean => {
+    if (!ts.isClassDeclaration(node) || signatures.classes.has(node)) return false;
+    const type = checker.getTypeAtLocation(node);
+    return !isErrorType(checker, type) && signatures.copying(type).obstacle === undefined;
+  };
   for (const { node, objects } of facts.effects("test", "call"))
-    if (
-      [...objects].some(
-        ({ node: made }) =>
-          ts.isClassDeclaration(made) &&
-          !signatures.classes.has(made) &&
-          !isErrorType(checker, checker.getTypeAtLocation(made)),
-      )
-    )
-      problems.report(node, "RVN121", "`instanceof` tests the copy of an argument", node, {
+    if ([...objects].some(travelsAsRecord))
+      refusals.report(node, "RVN121", "`instanceof` tests the copy of an argument", node, {
         label: "a copy has no class",
         help: "test a property instead.",
       });
   for (const decorator of facts.pointsTo.decorators)
-    if (classes.some((one) => encloses(one, decorator)))
-      problems.report(decorator, "RVN315", `\`${role.name}\` has a decorator that Riven does not follow`, decorator, {
+    if (classes.some((owner) => encloses(owner, decorator)))
+      refusals.report(decorator, "RVN315", `\`${role.name}\` has a decorator that Riven does not follow`, decorator, {
         label: "this may keep state, and receives the service",
         help: "call the code of the decorator in the method.",
       });
   if (isWhole) return;
-  const isPrototype = ({ kind, node, declared }: HeapObject): boolean =>
-    kind === "object" && declared !== undefined && classes.some((one) => one === node);
+  const isPrototype = ({ kind, node, declared }: AbstractObject): boolean =>
+    kind === "object" && declared !== undefined && classes.some((owner) => owner === node);
   for (const { node, objects } of facts.effects("write", "load", "construct"))
     if ([...objects].some(isPrototype))
-      problems.report(node, "RVN315", `the prototype of \`${role.name}\` is changed`, node, {
+      refusals.report(node, "RVN315", `the prototype of \`${role.name}\` is changed`, node, {
         label: "this may replace a method",
         help: "declare the method in the class, or in a base class.",
       });
@@ -104,12 +116,12 @@ export function checkEffects(facts: Facts, signatures: Signatures, isWhole: bool
     .effects("sink", "construct")
     .filter(({ objects }) => [...objects].some(({ phase, name }) => phase === "load" && name === "sink"));
   for (const { node } of [...facts.effects("send", "construct"), ...sinks])
-    problems.report(node, "RVN196", "each thread would make this call of the constructor", node, {
+    refusals.report(node, "RVN196", "each thread would make this call of the constructor", node, {
       label: "every thread constructs an instance",
       help: "make the call in a method, or in the application.",
     });
   for (const { node } of [...facts.effects("draw", "construct"), ...facts.effects("clock", "construct")])
-    problems.report(node, "RVN102", "the constructor would get another value on each thread", node, {
+    refusals.report(node, "RVN102", "the constructor would get another value on each thread", node, {
       label: "every thread constructs an instance",
       help: "compute the value in the application, and pass it in `args`.",
     });

@@ -8,20 +8,19 @@ import { isolatedFields } from "../read/readIsolated.ts";
 import { portName } from "../read/readPorts.ts";
 import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
-import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { findApplicationWrites } from "./applicationWrites.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
-import { Facts, type Parameters } from "./facts.ts";
-import { Routes } from "./keys/routes.ts";
+import { ServiceFacts, type ServiceParameters } from "./facts.ts";
+import { MethodRoutes } from "./keys/routes.ts";
 import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
-import { Problems } from "./problems.ts";
+import { Refusals } from "./refusals.ts";
 import { readServiceClass, type ServiceClass } from "./serviceClass.ts";
 import { changedFields, checkModules, reportChangedFields } from "./sharedState.ts";
-import { Signatures } from "./signatures.ts";
+import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
 
 export type PlainVerdict = Verdict<Diagnostic>;
@@ -29,13 +28,18 @@ export type PlainVerdict = Verdict<Diagnostic>;
 export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdict {
   const service = readServiceClass(open, role);
   if (typeof service === "string") return { kind: "ineligible", reason: service, errors: [] };
-  const problems = new Problems(open.root);
-  const signatures = new Signatures(service, problems);
+  const refusals = new Refusals(open.root);
+  const signatures = new ServiceSignatures(service, refusals);
   const parameters = readParameters(service, signatures);
-  const facts = new Facts(service, parameters);
+  let facts = new ServiceFacts(service, parameters);
+  // The promise then also covers the project's other modules.
+  if (!facts.isComplete && service.options.has("isolated"))
+    facts = new ServiceFacts(service, parameters, (file) =>
+      service.classes.some((owner) => owner.getSourceFile() === file),
+    );
   if (!facts.isComplete) return { kind: "ineligible", reason: "it reaches too much code", errors: [] };
 
-  const topLevels = new TopLevels(facts, signatures, problems);
+  const topLevels = new TopLevels(facts, signatures, refusals);
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [
     ...findOutParameters(facts, parameters),
@@ -52,9 +56,9 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   if (ports === undefined || foreign.some(({ what }) => what === "`riven`"))
     return { kind: "ineligible", reason: "it uses a feature of roles", errors };
 
-  const isWhole = service.options.has("ahead") && service.options.size === 1;
+  const { isWhole } = service;
   const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
-  const unread = [...foreign, ...checkModules(facts, topLevels, problems)];
+  const unread = [...foreign, ...checkModules(facts, topLevels, refusals)];
   const base =
     service.foreignBase !== undefined && !isEmitter(service.foreignBase, open.checker)
       ? service.foreignBase
@@ -63,18 +67,18 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   if (cause !== undefined && (base === undefined ? changed.size > 2 * facts.keyed.size : facts.keyed.size === 0))
     return refuse([reportEntity(service, parameters, cause, unread.length > 0 || base !== undefined)]);
   if (base !== undefined)
-    problems.report(base, "RVN315", `\`${role.name}\` extends a class that Riven does not read`, base, {
+    refusals.report(base, "RVN315", `\`${role.name}\` extends a class that Riven does not read`, base, {
       label: "all keys share the state of this class",
       help: "extend only `EventEmitter`, or a class of the project.",
     });
-  reportChangedFields(changed, problems);
-  const routes = isWhole ? undefined : new Routes(facts, parameters, signatures, problems);
-  if (isWhole) checkPredictors(facts, problems);
+  reportChangedFields(changed, refusals);
+  const routes = isWhole ? undefined : new MethodRoutes(facts, parameters, signatures, refusals);
+  if (isWhole) checkPredictors(facts, refusals);
   const methods = describeMethods(facts, parameters, routes, signatures);
-  checkEffects(facts, signatures, isWhole, problems);
-  const promised = checkPromise(facts, unread, problems);
+  checkEffects(facts, signatures, refusals);
+  const promised = checkPromise(facts, unread, refusals);
   for (const name of isolatedFields(open, role).filter((field) => !service.members.has(field)))
-    problems.report(
+    refusals.report(
       name,
       "RVN371",
       `\`isolated\` names \`${name}\`, which is no field`,
@@ -84,7 +88,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       },
     );
   const diagnostics = [
-    ...problems.diagnostics,
+    ...refusals.diagnostics,
     ...writes.filter(({ isCertain }) => !isCertain).map(({ diagnostic }) => diagnostic),
   ];
   if (diagnostics.length > 0) return refuse(diagnostics);
@@ -105,10 +109,19 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       ...errorClassesOf(service),
     ],
   };
-  return { kind: "proved", service: proved, inputs: inputsOf(service), promised, errors };
+  return {
+    kind: "proved",
+    service: proved,
+    inputs: service.imported.map(({ fileName }) => fileName).sort(),
+    promised,
+    errors,
+  };
 }
 
-function readParameters({ open: { checker }, node, methods }: ServiceClass, signatures: Signatures): Parameters {
+function readParameters(
+  { open: { checker }, node, methods }: ServiceClass,
+  signatures: ServiceSignatures,
+): ServiceParameters {
   const { symbol } = checker.getTypeAtLocation(node);
   const signatureOf = (name: string): ts.Signature | undefined =>
     memberType(node, name, checker)?.getCallSignatures()[0];
@@ -124,7 +137,7 @@ function isEmitter(base: ts.Node, checker: ts.TypeChecker): boolean {
 }
 
 /** Returns undefined if a port has no constant name, or is made by a call. */
-function portsOf(facts: Facts): readonly string[] | undefined {
+function portsOf(facts: ServiceFacts): readonly string[] | undefined {
   const reached = [...facts.state, ...facts.effects("send", "call").flatMap(({ objects }) => [...objects])];
   const names = [...new Set(reached)]
     .filter(({ kind, name }) => kind === "handle" && name === "port")
@@ -132,23 +145,19 @@ function portsOf(facts: Facts): readonly string[] | undefined {
       const call = facts.service.open
         .fileAt(node.getSourceFile().fileName)
         ?.getDescendantAtStartWithWidth(node.getStart(), node.getWidth());
-      return phase === "call"
-        ? undefined
-        : call?.isKind(ts.SyntaxKind.CallExpression) === true
-          ? portName(call)
-          : undefined;
+      return phase !== "call" && call?.isKind(ts.SyntaxKind.CallExpression) === true ? portName(call) : undefined;
     });
   return names.every((name) => name !== undefined) ? [...new Set(names)] : undefined;
 }
 
 /** A predictor runs before its turn, and perhaps not at all, so it must have no effect. */
-function checkPredictors(facts: Facts, problems: Problems): void {
+function checkPredictors(facts: ServiceFacts, refusals: Refusals): void {
   const ahead = facts.service.options.get("ahead");
   for (const { kind, node, objects } of ahead ? facts.effectsOf(ahead) : []) {
     const changes =
       kind === "write" && [...objects].some((object) => facts.state.has(object) || ts.isParameter(object.node));
     if (changes || ["send", "sink", "defer", "assign"].includes(kind))
-      problems.report(ahead, "RVN260", "a predictor must change nothing", node, {
+      refusals.report(ahead, "RVN260", "a predictor must change nothing", node, {
         label: "this has an effect",
         help: "only read the state, and call `pure` functions.",
       });
@@ -156,10 +165,10 @@ function checkPredictors(facts: Facts, problems: Problems): void {
 }
 
 function describeMethods(
-  facts: Facts,
-  parameters: Parameters,
-  routes: Routes | undefined,
-  signatures: Signatures,
+  facts: ServiceFacts,
+  parameters: ServiceParameters,
+  routes: MethodRoutes | undefined,
+  signatures: ServiceSignatures,
 ): PlainService["methods"] {
   const { open, node, methods } = facts.service;
   const { checker } = open;
@@ -168,7 +177,8 @@ function describeMethods(
     const type = (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
     const holdsInstances = signatures.checkCopy(type, `the result of \`${name}\``, code.type ?? code.name ?? code);
     const { route = { kind: "any" }, returnsState = false } = routes?.methods.get(name) ?? {};
-    const result = holdsInstances ? "instances" : returnsState && !isScalar(type) ? "state" : undefined;
+    const ofData = returnsState && !isScalar(type) ? "state" : undefined;
+    const result = holdsInstances ? "instances" : ofData;
     return [
       name,
       {
@@ -179,17 +189,4 @@ function describeMethods(
     ];
   };
   return Object.fromEntries([...methods].map(describe));
-}
-
-/** Lists the modules that the service imports, also for their types. */
-function inputsOf({ open: { checker }, node }: ServiceClass): readonly string[] {
-  const files = new Set([node.getSourceFile()]);
-  for (const { statements } of files)
-    for (const statement of statements) {
-      const specifier =
-        ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement) ? statement.moduleSpecifier : undefined;
-      const file = specifier && checker.getSymbolAtLocation(specifier)?.declarations?.find(ts.isSourceFile);
-      if (file && ts.isStringLiteral(specifier) && isProjectImport(specifier.text, file.fileName)) files.add(file);
-    }
-  return [...files].map(({ fileName }) => fileName).sort();
 }

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import { cached } from "../../model/lookUp.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
-import { hasModifier, isErased, isStatic } from "../desugar/nodes.ts";
+import { hasModifier, isErased, isNonPublic, isStatic } from "../desugar/nodes.ts";
 import type { OpenProject } from "../project/project.ts";
 import { findImport } from "../project/scanModule.ts";
 import { optionsOf } from "../read/readIsolated.ts";
@@ -12,9 +12,10 @@ import { instanceMethods, lineageOf } from "../syntax/lineage.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
+import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 import { nameOf } from "./pointsTo/evaluate.ts";
 
-export type Code = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
+export type FunctionCode = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
 
 export interface ServiceClass {
   readonly open: OpenProject;
@@ -27,23 +28,31 @@ export interface ServiceClass {
   /** The declarations of each member of an instance, the most derived first. */
   readonly members: ReadonlyMap<string, readonly ts.NamedDeclaration[]>;
   /** The methods that the application can call. */
-  readonly methods: ReadonlyMap<string, Code>;
+  readonly methods: ReadonlyMap<string, FunctionCode>;
   /** The values of the options of `@Service`. */
   readonly options: ReadonlyMap<string, ts.Node>;
+  /** It has only `ahead`, and so is one instance. */
+  readonly isWhole: boolean;
   /** The modules of the project that each thread loads. */
   readonly modules: readonly ts.SourceFile[];
+  /** Those, and the ones that are imported only for their types. */
+  readonly imported: readonly ts.SourceFile[];
 }
 
-export function isCode(node: ts.Node | undefined): node is Code {
-  return node !== undefined && ts.isFunctionLike(node) && "body" in node && node.body !== undefined;
+export function isCode(node: ts.Node | undefined): node is FunctionCode {
+  return node !== undefined && ts.isFunctionLike(node) && !isErased(node);
 }
 
 /** Returns the function that a declaration is, or with which it is initialised. */
-export function codeOf(declaration: ts.Node | undefined): Code | undefined {
+export function codeOf(declaration: ts.Node | undefined): FunctionCode | undefined {
   if (declaration === undefined || isCode(declaration)) return declaration;
-  const isHolder = ts.isVariableDeclaration(declaration) || ts.isPropertyDeclaration(declaration);
-  const value = isHolder && declaration.initializer ? unwrapped(declaration.initializer) : undefined;
+  const value = initializerOf(declaration);
   return isCode(value) ? value : undefined;
+}
+
+export function initializerOf(declaration: ts.Node): ts.Expression | undefined {
+  const isHolder = ts.isVariableDeclaration(declaration) || ts.isPropertyDeclaration(declaration);
+  return isHolder && declaration.initializer ? unwrapped(declaration.initializer) : undefined;
 }
 
 /** Returns the service, or the reason why only the abstract interpreter can judge it. */
@@ -64,15 +73,16 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
     return "its code starts a service";
 
   const asked = new Set<string>();
-  for (const member of lineage.classes.flatMap((one) => [...one.getMethods(), ...one.getProperties()]))
+  for (const member of lineage.classes.flatMap((owner) => [...owner.getMethods(), ...owner.getProperties()]))
     for (const { name, computed } of rivenDecorators(member)) {
       if (name === "Durable") return `\`${member.getName()}\` is durable`;
       const isMethod = ts.isMethodDeclaration(member.compilerNode) && !member.isStatic();
-      const isCallable = isMethod && member.getScope() === "public" && /^(?!then$)[\p{IDS}$_]/u.test(member.getName());
+      const isCallable =
+        isMethod && !isNonPublic(member.compilerNode) && /^(?!then$)[\p{IDS}$_]/u.test(member.getName());
       if (name !== "Ask" || computed !== undefined || !isCallable) return `\`${member.getName()}\` has \`@${name}\``;
       asked.add(member.getName());
     }
-  const methods = new Map<string, Code>();
+  const methods = new Map<string, FunctionCode>();
   for (const [name, { compilerNode }] of instanceMethods(role.node)) {
     if (!asked.has(name)) continue;
     if (!isCode(compilerNode) || compilerNode.parameters.some(({ dotDotDotToken }) => dotDotDotToken !== undefined))
@@ -83,12 +93,29 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
 
   const classes = lineage.classes.map(({ compilerNode }) => compilerNode);
   const members = new Map<string, ts.NamedDeclaration[]>();
-  for (const member of classes.flatMap((one) => one.members.filter((own) => !isErased(own) && !isStatic(own)))) {
+  for (const member of classes.flatMap((owner) => owner.members.filter((own) => !isErased(own) && !isStatic(own)))) {
     const declared = ts.isConstructorDeclaration(member)
       ? member.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, member))
       : [member];
-    for (const one of declared) if (one.name) cached(members, nameOf(one.name) ?? "", () => []).push(one);
+    for (const candidate of declared)
+      if (candidate.name) cached(members, nameOf(candidate.name) ?? "", () => []).push(candidate);
   }
   const foreignBase = lineage.foreignBase?.compilerNode;
-  return { open, role, node, exportedAs, classes, foreignBase, members, methods, options, modules };
+  const isWhole = options.has("ahead") && options.size === 1;
+  // Nothing restricts its uses of `this`, so it may have listeners of its own.
+  if (isWhole && foreignBase !== undefined) return "it has `ahead`, and a base class outside the project";
+  const imported = importedBy(node.getSourceFile(), open.checker);
+  return { open, role, node, exportedAs, classes, foreignBase, members, methods, options, isWhole, modules, imported };
+}
+
+function importedBy(root: ts.SourceFile, checker: ts.TypeChecker): readonly ts.SourceFile[] {
+  const files = new Set([root]);
+  for (const { statements } of files)
+    for (const statement of statements) {
+      const specifier =
+        ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement) ? statement.moduleSpecifier : undefined;
+      const file = specifier && checker.getSymbolAtLocation(specifier)?.declarations?.find(ts.isSourceFile);
+      if (file && ts.isStringLiteral(specifier) && isProjectImport(specifier.text, file.fileName)) files.add(file);
+    }
+  return [...files];
 }

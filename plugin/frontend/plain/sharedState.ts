@@ -3,23 +3,25 @@ import { ts } from "ts-morph";
 import { isPlainData } from "../ahead/topLevelValues.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import type { Facts } from "./facts.ts";
-import { reachableFrom, type HeapObject } from "./pointsTo/heap.ts";
+import type { ServiceFacts } from "./facts.ts";
+import { reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
 import { ownerOf } from "./pointsTo/variables.ts";
-import type { Problems } from "./problems.ts";
-import { isInstance, nameOfVariable, type TopLevels } from "./topLevel.ts";
+import type { Refusals } from "./refusals.ts";
+import { isInstance, nameOfVariable, type TopLevels, type Variable } from "./topLevel.ts";
 
 /** Finds the fields that are not keyed and may change, each with a place at which it does. */
-export function changedFields(facts: Facts): ReadonlyMap<string, ts.Node> {
+export function changedFields(facts: ServiceFacts): ReadonlyMap<string, ts.Node> {
   const { checker } = facts.service.open;
   const changed = new Map<string, ts.Node>();
-  const add = (name: string, node: ts.Node): void => void (changed.has(name) || changed.set(name, node));
+  const add = (name: string, node: ts.Node): void => {
+    if (!changed.has(name)) changed.set(name, node);
+  };
   const others = [...facts.service.members.keys()].filter((name) => !facts.keyed.has(name));
   const held = others.map(
     (name) => [name, reachableFrom(facts.fieldValues(name), (object) => !facts.isService(object))] as const,
   );
   const keyed = new Set([...facts.keyed.values()].map(({ value }) => value));
-  const holderOf = (object: HeapObject): string | undefined => held.find(([, objects]) => objects.has(object))?.[0];
+  const holderOf = (object: AbstractObject): string | undefined => held.find(([, objects]) => objects.has(object))?.[0];
   for (const { node, name = "this", objects } of facts.effects("write", "call", "pure", "outside"))
     for (const object of objects) {
       const isShared = object.phase === "construct" || (object.phase === "pure" && holderOf(object) !== undefined);
@@ -43,9 +45,9 @@ export function changedFields(facts: Facts): ReadonlyMap<string, ts.Node> {
   return changed;
 }
 
-export function reportChangedFields(changed: ReadonlyMap<string, ts.Node>, problems: Problems): void {
+export function reportChangedFields(changed: ReadonlyMap<string, ts.Node>, refusals: Refusals): void {
   for (const [name, node] of changed)
-    problems.report(name, "RVN301", `all keys share \`${name}\`, which a call may change`, node, {
+    refusals.report(name, "RVN301", `all keys share \`${name}\`, which a call may change`, node, {
       label: "each thread would change its own copy",
       help: "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
     });
@@ -59,13 +61,13 @@ export interface Unread {
 
 /** Reports the changes of modules, and returns the closures and instances whose state is not followed. */
 export function checkModules(
-  facts: Facts,
+  facts: ServiceFacts,
   { variables, opaque, compared }: TopLevels,
-  problems: Problems,
+  refusals: Refusals,
 ): readonly Unread[] {
   const { root } = facts.service.open;
   const report = (name: string, node: ts.Node, declaration: ts.Node | undefined, isByCall: boolean): void =>
-    problems.report(declaration ?? name, "RVN108", `\`${name}\` may change after its module has loaded`, node, {
+    refusals.report(declaration ?? name, "RVN108", `\`${name}\` may change after its module has loaded`, node, {
       label: "each thread has its own copy of a module",
       related: declaration
         ? [
@@ -83,7 +85,7 @@ export function checkModules(
     .effects("capture", "call", "construct")
     .filter(({ name }) => name === "load" || name === "outside");
   const instances = [...opaque].flatMap(({ objects }) =>
-    [...objects].filter((one) => isInstance(one) || one.kind === "foreign"),
+    [...objects].filter((value) => isInstance(value) || value.kind === "foreign"),
   );
   const hidden = reachableFrom([...instances, ...captures.flatMap(({ objects }) => [...objects])]);
   const unread: Unread[] = [
@@ -104,29 +106,28 @@ export function checkModules(
     )
       unread.push({ what: "a changed built-in", node });
   // A write through an alias may be an artefact of the analysis. If it is real, the frozen object makes it throw.
-  const isPromised = facts.service.options.has("isolated");
-  const isFreezable = ({ kind, name }: HeapObject): boolean => kind === "object" || name === "Array";
+  const frozen = facts.service.options.has("isolated") ? compared : [];
+  const isFrozen = ({ kind, name }: AbstractObject, holder: Variable): boolean =>
+    (kind === "object" || name === "Array") && frozen.includes(holder);
   for (const phase of ["call", "construct", "outside"] as const) {
     const isByCall = phase !== "outside";
     for (const { node, name, variable = node } of facts.effects("assign", phase)) {
       const isNamed = variables.some(({ declaration }) => declaration === variable);
       const isCaptured = captures.some((capture) => capture.variable === variable);
-      if ((name !== "load" && name !== "outside") || (!isByCall && !isNamed && !isCaptured)) continue;
+      const matters = isByCall || isNamed || isCaptured;
+      if ((name !== "load" && name !== "outside") || !matters) continue;
       if (ts.isSourceFile(ownerOf(variable))) report(nameOfVariable(variable), node, variable, isByCall);
       else unread.push({ what: `the module's closure over \`${nameOfVariable(variable)}\``, node });
     }
     for (const { node, objects } of facts.effects("write", phase))
       for (const object of objects) {
-        if (object.phase === phase || object.phase === "call" || object.phase === "construct" || hidden.has(object))
-          continue;
+        if ([phase, "call", "construct"].includes(object.phase) || hidden.has(object)) continue;
         const holder = variables.find((variable) => variable.objects.has(object));
         if (holder === undefined) {
           if (isByCall && object.phase !== "pure") report(object.name ?? "an object", node, undefined, true);
         } else if (
           isByCall &&
-          isPromised &&
-          isFreezable(object) &&
-          compared.includes(holder) &&
+          isFrozen(object, holder) &&
           !facts.pointsTo.variables.isPathFrom(node, holder.declaration)
         )
           unread.push({ what: `an alias of the frozen \`${holder.name}\``, node });

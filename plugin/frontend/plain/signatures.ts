@@ -4,7 +4,7 @@ import type { PlainParameter } from "../../../decorators/plainService.ts";
 import { isParameterName } from "../../../decorators/markers.ts";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { baseOf } from "../desugar/nodes.ts";
-import { classesOf } from "../read/classesOf.ts";
+import { classesByName } from "../read/classesOf.ts";
 import { valueExports } from "../syntax/declarationOf.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isErrorType } from "../syntax/plainData.ts";
@@ -13,18 +13,18 @@ import { createTypeDescriber, named, type TypeDescriber } from "../types/describ
 import { handleOf } from "../types/handleOf.ts";
 import { ancestry, isArrowMember, isBehaviour } from "../types/ownClasses.ts";
 import { isCallableType, isScalar } from "../types/typeKinds.ts";
-import type { Problems } from "./problems.ts";
+import type { Refusals } from "./refusals.ts";
 import type { ServiceClass } from "./serviceClass.ts";
 
 /** What a copy of a value needs. */
-export interface Copying {
+export interface CopyNeeds {
   /** A noun phrase for the part that no copy can have. */
   readonly obstacle: string | undefined;
   /** The immutable classes whose instances it may hold. */
   readonly classes: readonly ts.ClassDeclaration[];
 }
 
-export interface Parameter {
+export interface ServiceParameter {
   readonly node: ts.ParameterDeclaration;
   readonly type: ts.Type;
   readonly described: PlainParameter;
@@ -36,7 +36,7 @@ const VALUES = new Set(["Date", "Buffer", ...TYPED_ARRAYS]);
 /** A generic type may unfold without end. */
 const MOST_TYPES = 5000;
 
-export class Signatures {
+export class ServiceSignatures {
   readonly describer: TypeDescriber;
   /** The immutable classes that cross threads. */
   readonly classes = new Set<ts.ClassDeclaration>();
@@ -44,14 +44,15 @@ export class Signatures {
 
   constructor(
     private readonly service: ServiceClass,
-    private readonly problems: Problems,
+    private readonly refusals: Refusals,
   ) {
-    const classes = classesOf(service.open);
-    this.#known = [...classes.values()];
+    const classes = classesByName(service.imported.filter(({ isDeclarationFile }) => !isDeclarationFile));
+    this.#known = [...classes.values()].filter((node) => !service.classes.includes(node));
     this.describer = createTypeDescriber(service.open.checker, classes);
   }
 
-  copying(root: ts.Type): Copying {
+  /** @param isOnlyRead No code changes the copy or its original while both exist, so the classes may be mutable. */
+  copying(root: ts.Type, isOnlyRead = false): CopyNeeds {
     const { checker } = this.service.open;
     const types = new Set([root]);
     const classes: ts.ClassDeclaration[] = [];
@@ -73,14 +74,14 @@ export class Signatures {
       add(checker.getIndexInfosOfType(type).map((index) => index.type));
       if (checker.isArrayLikeType(type)) continue;
       const properties = type.getProperties();
-      if (properties.some((one) => isBehaviour(one) || isPrivateName(one))) {
+      if (properties.some((property) => isBehaviour(property) || isPrivateName(property))) {
         const family = symbol === undefined ? [] : this.#familyOf(symbol);
-        if (family.length === 0 || !family.every((node) => this.#isImmutable(node)))
+        if (family.length === 0 || !family.every((node) => this.#isRestorable(node, isOnlyRead)))
           return { obstacle: `an object with methods, of the type \`${checker.typeToString(type)}\``, classes };
         classes.push(...family);
         add(family.map((node) => checker.getTypeAtLocation(node)));
       }
-      add(properties.filter((one) => !isBehaviour(one)).map((one) => checker.getTypeOfSymbol(one)));
+      add(properties.filter((property) => !isBehaviour(property)).map((property) => checker.getTypeOfSymbol(property)));
     }
     return { obstacle: undefined, classes: [...new Set(classes)] };
   }
@@ -95,14 +96,14 @@ export class Signatures {
   }
 
   /** Tests whether a copy of the fields, with the prototype, is as good as the instance. */
-  #isImmutable(node: ts.ClassDeclaration): boolean {
+  #isRestorable(node: ts.ClassDeclaration, isOnlyRead: boolean): boolean {
     const { checker } = this.service.open;
     const type = checker.getTypeAtLocation(node);
     const isFixed = (property: ts.Symbol): boolean => {
       const declaration = property.valueDeclaration;
       if (declaration === undefined || declaration.getSourceFile().isDeclarationFile) return false;
-      if (isPrivateName(property) || isArrowMember(property) || property.flags & ts.SymbolFlags.SetAccessor)
-        return false;
+      if (isPrivateName(property) || isArrowMember(property)) return false;
+      if (isOnlyRead || property.flags & ts.SymbolFlags.SetAccessor) return isOnlyRead;
       return isBehaviour(property) || (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
     };
     return valueExports(node.getSourceFile(), checker).has(type.symbol) && type.getProperties().every(isFixed);
@@ -111,19 +112,19 @@ export class Signatures {
   /** Reports a value that cannot be copied, and returns whether it holds instances. */
   checkCopy(type: ts.Type, what: string, node: ts.Node): boolean {
     const { obstacle, classes } = this.copying(type);
-    for (const one of classes) this.classes.add(one);
+    for (const owner of classes) this.classes.add(owner);
     if (obstacle !== undefined)
-      this.problems.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
+      this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
         label: `this is or holds ${obstacle}`,
         help: "send plain data, or an instance of an exported class whose fields are all `readonly`.",
       });
     return classes.length > 0;
   }
 
-  parametersOf(signature: ts.Signature | undefined): readonly Parameter[] {
+  parametersOf(signature: ts.Signature | undefined): readonly ServiceParameter[] {
     const { checker } = this.service.open;
     const symbols = signature?.parameters ?? [];
-    return symbols.flatMap((symbol, index): readonly Parameter[] => {
+    return symbols.flatMap((symbol, index): readonly ServiceParameter[] => {
       const node = symbol.valueDeclaration;
       if (node === undefined || !ts.isParameter(node) || node.getSourceFile().isDeclarationFile) return [];
       let name =
@@ -134,7 +135,11 @@ export class Signatures {
     });
   }
 
-  #describe(name: string, type: ts.Type, node: ts.ParameterDeclaration): Pick<Parameter, "described" | "classes"> {
+  #describe(
+    name: string,
+    type: ts.Type,
+    node: ts.ParameterDeclaration,
+  ): Pick<ServiceParameter, "described" | "classes"> {
     const { checker } = this.service.open;
     const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
     const { obstacle, classes } = this.copying(type);
@@ -146,11 +151,11 @@ export class Signatures {
     const schema = this.describer.describe(type);
     const isOpaque = JSON.stringify([schema, this.describer.definitions()]).includes('"kind":"opaque"');
     if (obstacle !== undefined || isOpaque || node.dotDotDotToken !== undefined)
-      this.problems.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
+      this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
         label: obstacle === undefined ? "this type cannot be validated" : `this is or holds ${obstacle}`,
         help: 'pass plain data. An object that must stay with the application is a whole argument, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
       });
-    for (const one of classes) this.classes.add(one);
+    for (const owner of classes) this.classes.add(owner);
     return {
       described: { ...named(name, schema, mayBeOmitted), ...(classes.length > 0 && { holdsInstances: true }) },
       classes,

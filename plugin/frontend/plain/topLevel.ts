@@ -10,24 +10,24 @@ import { valueExports } from "../syntax/declarationOf.ts";
 import { callOf, unwrapped } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { nodesIn } from "../syntax/walk.ts";
-import type { Facts } from "./facts.ts";
+import type { ServiceFacts } from "./facts.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
-import { PROTOTYPE, reachableFrom, type Effect, type HeapObject } from "./pointsTo/heap.ts";
-import type { Problems } from "./problems.ts";
+import { PROTOTYPE, reachableFrom, type SideEffect, type AbstractObject } from "./pointsTo/heap.ts";
+import type { Refusals } from "./refusals.ts";
 import { codeOf } from "./serviceClass.ts";
-import type { Signatures } from "./signatures.ts";
+import type { ServiceSignatures } from "./signatures.ts";
 
 export interface Variable {
   readonly declaration: ts.Node;
   readonly name: string;
-  readonly mentions: readonly Effect[];
-  readonly values: readonly HeapObject[];
+  readonly mentions: readonly SideEffect[];
+  readonly values: readonly AbstractObject[];
   /** Its values, and all that they hold. */
-  readonly objects: ReadonlySet<HeapObject>;
+  readonly objects: ReadonlySet<AbstractObject>;
 }
 
 /** The results of the library that the threads can neither compare nor need to. */
-const STATELESS = /^(?:TextEncoder|TextDecoder|Intl\.|Symbol)/;
+const STATELESS = /^(?:pure$|port$|Logger$|TextEncoder|TextDecoder|Intl\.|Symbol)/;
 /** Those that may hide a secret or a position. */
 const HIDING = /^(?:crypto:|zlib:|string_decoder:|URL|AbortController|Iterator|Promise|Timeout|events:)/;
 
@@ -38,13 +38,13 @@ export function nameOfVariable(declaration: ts.Node): string {
 export function exportOf(declaration: ts.Node, checker: ts.TypeChecker): ModuleExport | undefined {
   const file = declaration.getSourceFile();
   const name = [...valueExports(file, checker)].find(([symbol]) =>
-    symbol.declarations?.some((one) => one === declaration),
+    symbol.declarations?.some((declared) => declared === declaration),
   )?.[1];
   return name === undefined ? undefined : { name, path: file.fileName };
 }
 
 /** Tests for an instance of a class of the project. */
-export function isInstance({ kind, cells, declared }: HeapObject): boolean {
+export function isInstance({ kind, cells, declared }: AbstractObject): boolean {
   return (
     kind === "object" &&
     declared === undefined &&
@@ -72,14 +72,14 @@ export class TopLevels {
   readonly forwarded = new Set<ts.Node>();
 
   constructor(
-    private readonly facts: Facts,
-    private readonly signatures: Signatures,
-    private readonly problems: Problems,
+    private readonly facts: ServiceFacts,
+    private readonly signatures: ServiceSignatures,
+    private readonly refusals: Refusals,
   ) {
-    const mentions = new Map<ts.Node, Effect[]>();
+    const mentions = new Map<ts.Node, SideEffect[]>();
     for (const effect of facts.effects("name", "call", "construct", "pure"))
       if (effect.variable !== undefined) cached(mentions, effect.variable, () => []).push(effect);
-    for (const one of facts.service.classes) cached(mentions, one, () => []);
+    for (const owner of facts.service.classes) cached(mentions, owner, () => []);
     // A class inherits the static fields of its base.
     for (const declaration of mentions.keys())
       for (const value of facts.topLevelValues(declaration).filter(({ kind }) => kind === "function"))
@@ -117,13 +117,13 @@ export class TopLevels {
       if (!isWritten("pure") && isData()) this.#addConstant(variable);
       return;
     }
-    const isHiding = (object: HeapObject): boolean =>
+    const isHiding = (object: AbstractObject): boolean =>
       object.kind === "foreign" || (object.kind !== "library" && HIDING.test(object.name ?? ""));
-    const hasPrivateNames = (object: HeapObject): boolean =>
+    const hasPrivateNames = (object: AbstractObject): boolean =>
       facts
         .classesOf(object)
         .some(({ members }) =>
-          members.some((one) => ts.isPropertyDeclaration(one) && ts.isPrivateIdentifier(one.name)),
+          members.some((member) => ts.isPropertyDeclaration(member) && ts.isPrivateIdentifier(member.name)),
         );
     const instances = all.filter(isInstance);
     const isChanging = instances.length > 0 && isWritten("call");
@@ -134,7 +134,9 @@ export class TopLevels {
     const isDrawn =
       (all.some(({ kind }) => kind === "function") && this.#draws(declaration)) ||
       all.some(({ name }) => name === "Proxy");
-    if (isDrawn || isChanging || hidesStatics || instances.some(hasPrivateNames) || (all.some(isHiding) && !isData())) {
+    const isPrivate = hidesStatics || instances.some(hasPrivateNames);
+    const isUncomparable = isPrivate || (all.some(isHiding) && !isData());
+    if (isDrawn || isChanging || isUncomparable) {
       if (!values.every(({ kind }) => kind === "foreign") || !this.#forward(variable)) this.opaque.add(variable);
     } else this.#addConstant(variable);
   }
@@ -147,15 +149,11 @@ export class TopLevels {
 
   /** Lists the variable, or the static fields of the class, whose values may differ between threads. */
   #holdersIn({ declaration, values }: Variable): readonly ts.Node[] {
-    const isFixed = (held: readonly HeapObject[]): boolean =>
-      held.length > 0 &&
-      held.every(
-        ({ kind, name = "" }) =>
-          kind === "library" || ["pure", "port", "Logger"].includes(name) || (kind === "data" && STATELESS.test(name)),
-      );
+    const isFixed = (held: readonly AbstractObject[]): boolean =>
+      held.length > 0 && held.every(({ kind, name = "" }) => kind === "library" || STATELESS.test(name));
     if (ts.isClassDeclaration(declaration)) {
       const fields = declaration.members.filter(ts.isPropertyDeclaration).filter(isStatic);
-      const heldBy = ({ name }: ts.PropertyDeclaration): readonly HeapObject[] =>
+      const heldBy = ({ name }: ts.PropertyDeclaration): readonly AbstractObject[] =>
         values.flatMap(({ cells }) => [...(cells.get(name.getText())?.values ?? [])]);
       const isWrittenOut = (field: ts.PropertyDeclaration): boolean =>
         isLiteral(field.initializer) && (ts.getCombinedModifierFlags(field) & ts.ModifierFlags.Readonly) !== 0;
@@ -166,7 +164,7 @@ export class TopLevels {
       return declaration.members.filter((member) => checker.getConstantValue(member) === undefined);
     }
     const isCode = codeOf(declaration) !== undefined;
-    const isExtended = ({ objects }: Effect): boolean => values.some((value) => objects.has(value));
+    const isExtended = ({ objects }: SideEffect): boolean => values.some((value) => objects.has(value));
     if (isCode && this.facts.effects("write", "load").some(isExtended)) return [declaration];
     if (ts.isFunctionDeclaration(declaration) || isFixed(values)) return [];
     if (ts.isExportAssignment(declaration))
@@ -196,7 +194,7 @@ export class TopLevels {
         .some(({ kind }) => kind === "object" || kind === "builtin" || kind === "function");
     const beside = own.find(isCode) ?? own.find(isObject);
     if (beside !== undefined) return { ...place, beside: { name: beside[1], path: source.fileName } };
-    this.problems.report(declaration, "RVN108", `the threads cannot compare \`${name}\``, declaration, {
+    this.refusals.report(declaration, "RVN108", `the threads cannot compare \`${name}\``, declaration, {
       label: "its module exports nothing that leads to it",
       help: `export \`${name}\`.`,
     });
@@ -223,7 +221,7 @@ export class TopLevels {
         ts.isVariableDeclaration(declaration) && declaration.initializer && unwrapped(declaration.initializer) === call,
     );
     if (index < 0 || values.length !== 1)
-      return this.problems.report(
+      return this.refusals.report(
         declaration,
         "RVN108",
         `\`${name}\` holds a sink that the threads cannot find`,
@@ -246,13 +244,8 @@ export class TopLevels {
     const value = exportOf(declaration, checker);
     const calls = mentions.flatMap(({ node: { parent }, phase }) => {
       const call = phase === "call" && ts.isPropertyAccessExpression(parent) ? callOf(parent) : undefined;
-      if (
-        call === undefined ||
-        !ts.isCallExpression(call) ||
-        !ts.isPropertyAccessExpression(parent) ||
-        !isDropped(call, checker)
-      )
-        return [];
+      if (call === undefined || !ts.isCallExpression(call)) return [];
+      if (!ts.isPropertyAccessExpression(parent) || !isDropped(call, checker)) return [];
       const isData = call.arguments.every(
         (operand) => this.signatures.copying(checker.getTypeAtLocation(operand)).obstacle === undefined,
       );

@@ -6,7 +6,7 @@ import { isErrorType } from "../syntax/plainData.ts";
 import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
 
 /** Maps names to the top-level classes of some files. A name that two classes have is omitted. */
-function classesByName(files: readonly ts.SourceFile[]): ReadonlyMap<string, ts.ClassDeclaration> {
+export function classesByName(files: readonly ts.SourceFile[]): ReadonlyMap<string, ts.ClassDeclaration> {
   const all = files.flatMap(({ statements }) => statements.filter(ts.isClassDeclaration));
   const named = all.flatMap((node) => (node.name === undefined ? [] : [[node.name.text, node] as const]));
   return new Map(

@@ -6,46 +6,46 @@ import { isErased, isStatic } from "../../desugar/nodes.ts";
 import { optionOf } from "../../syntax/riven/decoratorOf.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { memberType } from "../../types/ownClasses.ts";
-import type { Facts, Parameters } from "../facts.ts";
+import type { ServiceFacts, ServiceParameters } from "../facts.ts";
 import { ARGUMENT } from "../pointsTo/evaluate.ts";
-import type { Problems } from "../problems.ts";
-import { codeOf, isCode, type Code } from "../serviceClass.ts";
-import type { Signatures } from "../signatures.ts";
+import type { Refusals } from "../refusals.ts";
+import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
+import type { ServiceSignatures } from "../signatures.ts";
 import { Spanning } from "./spanning.ts";
 import { printKey, routeTermOf, TermSearch } from "./terms.ts";
-import { UseSearch, type Scope, type Use } from "./uses.ts";
+import { UseSearch, type Scope, type StateUse } from "./uses.ts";
 
-type FieldUse = Extract<Use, { field: string }>;
+type FieldUse = Extract<StateUse, { field: string }>;
 
 interface Walked {
   readonly name: string;
-  readonly code: Code;
+  readonly code: FunctionCode;
   readonly scope: Scope;
-  readonly uses: readonly Use[];
+  readonly uses: readonly StateUse[];
 }
 
-export interface Routed {
+export interface RoutedMethod {
   readonly route: PlainRoute;
   /** It certainly returns an entry, or a part of one. */
   readonly returnsState: boolean;
 }
 
-export class Routes {
-  readonly methods = new Map<string, Routed>();
+export class MethodRoutes {
+  readonly methods = new Map<string, RoutedMethod>();
   drawsKeys = false;
   readonly #terms: TermSearch;
   readonly #spanning: Spanning;
 
   constructor(
-    private readonly facts: Facts,
-    private readonly parameters: Parameters,
-    private readonly signatures: Signatures,
-    private readonly problems: Problems,
+    private readonly facts: ServiceFacts,
+    private readonly parameters: ServiceParameters,
+    private readonly signatures: ServiceSignatures,
+    private readonly refusals: Refusals,
   ) {
     const search = new UseSearch(facts);
     this.#terms = new TermSearch(search);
     this.#spanning = new Spanning(this.#terms);
-    const walk = (name: string, code: Code): Walked => {
+    const walk = (name: string, code: FunctionCode): Walked => {
       const scope = search.createScope(code);
       this.#terms.roots.set(scope, parameters.ofMethods.get(name) ?? []);
       return { name, code, scope, uses: search.usesIn(code, scope) };
@@ -66,7 +66,7 @@ export class Routes {
   }
 
   /** Lists the functions that the constructor leaves to run later. */
-  #timers(): readonly Code[] {
+  #timers(): readonly FunctionCode[] {
     const { callees } = this.facts.pointsTo.heap;
     const deferred = this.facts.effects("defer", "construct").flatMap(({ node }) => [...(callees.get(node) ?? [])]);
     return [...new Set(deferred)].filter(isCode);
@@ -77,7 +77,7 @@ export class Routes {
       .effectsOf(code)
       .some(({ kind, objects }) => kind === "send" || (kind === "sink" && objects.size > 0));
     if ((uses.length === 0 && !acts) || this.#spanning.isEach(code, scope)) return;
-    this.problems.report(
+    this.refusals.report(
       code,
       "RVN302",
       "each thread would run this code of the constructor",
@@ -91,8 +91,8 @@ export class Routes {
 
   #checkConstructor(timers: ReadonlySet<ts.Node>): void {
     const { search } = this.#terms;
-    const members = this.facts.service.classes.flatMap((one) =>
-      one.members.filter((member) => !isErased(member) && !isStatic(member)),
+    const members = this.facts.service.classes.flatMap((owner) =>
+      owner.members.filter((member) => !isErased(member) && !isStatic(member)),
     );
     const isRun = (member: ts.Node): boolean =>
       ts.isConstructorDeclaration(member) || (ts.isPropertyDeclaration(member) && codeOf(member) === undefined);
@@ -101,7 +101,7 @@ export class Routes {
         this.#checkEscape(use);
         const isInitial = use.kind === "alias" && ts.isBinaryExpression(use.node.parent);
         if (use.field === undefined || isInitial) continue;
-        this.problems.report(
+        this.refusals.report(
           use.field,
           "RVN302",
           `the constructor uses \`${use.field}\`, of which each thread has a part`,
@@ -114,20 +114,20 @@ export class Routes {
       }
   }
 
-  #checkEscape({ kind, field, node }: Use): void {
+  #checkEscape({ kind, field, node }: StateUse): void {
     const { name } = this.facts.service.role;
     if (kind === "escape")
-      this.problems.report(node, "RVN315", `\`${name}\` hands itself to other code`, node, {
+      this.refusals.report(node, "RVN315", `\`${name}\` hands itself to other code`, node, {
         label: "through this, other code could use any key",
         help: "pass the data that the other code needs, or an arrow function that calls a method with the key.",
       });
     else if (kind === "inherited")
-      this.problems.report(node, "RVN196", `\`${name}\` uses a member of its base class`, node, {
+      this.refusals.report(node, "RVN196", `\`${name}\` uses a member of its base class`, node, {
         label: "the listeners are on the application's thread",
         help: "only call `this.emit(…)`, and ignore its result. Add listeners in the application.",
       });
     else if (kind === "leak" || kind === "replace")
-      this.problems.report(
+      this.refusals.report(
         field,
         "RVN302",
         `\`${field}\` is ${kind === "leak" ? "used" : "replaced"} as a whole`,
@@ -152,20 +152,23 @@ export class Routes {
     );
     const printed = new Map([...keys].map(([use, terms]) => [use, printKey(terms)]));
     const routable = [...keys].flatMap(([use, terms]) => {
-      const term = printed.get(use) === undefined ? undefined : terms.map(routeTermOf).find((one) => one !== undefined);
+      const term =
+        printed.get(use) === undefined
+          ? undefined
+          : terms.map(routeTermOf).find((candidate) => candidate !== undefined);
       return term === undefined ? [] : [{ use, term }];
     });
     const main = routable.find(({ term }) => this.#agreesWithBy(name, term)) ?? routable[0];
     const isOwned = (use: FieldUse): boolean => {
       const key = use.kind === "key" ? printed.get(use) : undefined;
-      return key !== undefined && (key === "drawn" || (main !== undefined && key === printed.get(main.use)));
+      return key === "drawn" || (main !== undefined && key === printed.get(main.use));
     };
     const strays = uses.filter((use) => !isOwned(use));
     if (strays.length === 0) {
       this.drawsKeys ||= [...printed.values()].includes("drawn");
       if (main === undefined) return { kind: "any" };
       if (!this.#agreesWithBy(name, main.term))
-        this.problems.report(
+        this.refusals.report(
           code,
           "RVN304",
           `\`${name}\` uses \`${main.use.field}\` by another key than \`by\` gives`,
@@ -189,8 +192,10 @@ export class Routes {
     const given =
       typeof by === "object" && by !== null && !Array.isArray(by) ? lookUp(by as Record<string, unknown>, method) : by;
     if (given === undefined) return true;
-    const pathsIn = (part: string | KeyTerm): readonly (readonly string[])[] =>
-      typeof part === "string" ? [] : "path" in part ? [part.path] : part.join.flatMap(pathsIn);
+    const pathsIn = (part: string | KeyTerm): readonly (readonly string[])[] => {
+      if (typeof part === "string") return [];
+      return "path" in part ? [part.path] : part.join.flatMap(pathsIn);
+    };
     // The columns of a method with one object as its parameter are the properties of that object.
     const starts = this.parameters.ofMethods.get(method)?.length === 1 ? [0, 1] : [0];
     const print = (columns: readonly unknown[]): string => [...new Set(columns)].sort().join();
@@ -199,11 +204,11 @@ export class Routes {
     );
   }
 
-  #isSynchronous(code: Code): boolean {
+  #isSynchronous(code: FunctionCode): boolean {
     return code.asteriskToken === undefined && !this.facts.effectsOf(code).some(({ kind }) => kind === "defer");
   }
 
-  #isReading(code: Code): boolean {
+  #isReading(code: FunctionCode): boolean {
     const changes = this.facts
       .effectsOf(code)
       .some((effect) => effect.kind === "send" || this.#spanning.changesState(effect));
@@ -215,30 +220,30 @@ export class Routes {
     const isAsync = (ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async) !== 0;
     const effects = this.facts.effectsOf(code);
     const throws = effects.some(({ kind }) => kind === "throw");
-    const isEach = (): boolean =>
-      this.#isSynchronous(code) && !(isAsync && throws) && this.#spanning.isEach(code, scope);
+    const mayReject = isAsync && throws;
+    const isEach = (): boolean => this.#isSynchronous(code) && !mayReject && this.#spanning.isEach(code, scope);
     if (!this.#isReading(code)) return isEach() ? { kind: "each" } : undefined;
     const result = memberType(this.facts.service.node, name, checker)?.getCallSignatures()[0]?.getReturnType();
     // The method runs once for each entry, and so not at all if there is none.
     const changesArgument = effects.some(
       ({ kind, objects }) => kind === "write" && [...objects].some(({ name }) => name === ARGUMENT),
     );
+    const isRepeatable = !isAsync && !throws && !changesArgument;
     const field =
-      !isAsync && !throws && !changesArgument && result && checker.isArrayType(result)
-        ? this.#spanning.concatenatedField(code, scope)
-        : undefined;
+      isRepeatable && result && checker.isArrayType(result) ? this.#spanning.concatenatedField(code, scope) : undefined;
     if (field !== undefined) return { kind: "concatenate", field };
     const order: readonly Gathered[] = ["size", "keys", "entries"];
     const fields: { [field: string]: Gathered } = {};
     for (const use of uses) {
       const isSet = this.facts.keyed.get(use.field)?.kind === "Set";
-      const needed = use.kind === "size" ? "size" : use.kind === "keys" || isSet ? "keys" : "entries";
+      const content = use.kind === "keys" || isSet ? "keys" : "entries";
+      const needed = use.kind === "size" ? "size" : content;
       if (order.indexOf(needed) >= order.indexOf(lookUp(fields, use.field) ?? "size")) fields[use.field] = needed;
     }
     // A package might change the copies.
     const isForeign = effects.some(({ kind }) => kind === "foreign") && this.facts.service.options.has("isolated");
     const isCopyable = Object.entries(fields).every(
-      ([one, needed]) => needed !== "entries" || (!isForeign && this.#hasCopyableEntries(one)),
+      ([name, needed]) => needed !== "entries" || (!isForeign && this.#hasCopyableEntries(name)),
     );
     if (isCopyable) return { kind: "gather", fields };
     return isEach() ? { kind: "each" } : undefined;
@@ -248,11 +253,11 @@ export class Routes {
     const { facts, signatures } = this;
     const { checker } = facts.service.open;
     const type = memberType(facts.service.node, field, checker) ?? checker.getUnknownType();
-    const { obstacle, classes } = signatures.copying(type);
+    const { obstacle, classes } = signatures.copying(type, true);
     // An interface may hide an instance of a class, whose copy would lack its methods.
     const isData = facts.holdsOnlyData(facts.fieldValues(field), classes);
     if (obstacle !== undefined || !isData) return false;
-    for (const one of classes) signatures.classes.add(one);
+    for (const owner of classes) signatures.classes.add(owner);
     return true;
   }
 
@@ -260,18 +265,18 @@ export class Routes {
     const { field } = use;
     const { root } = this.facts.service.open;
     if (isReading)
-      return this.problems.report(
+      return this.refusals.report(
         field,
         "RVN302",
         `\`${method}\` reads entries of \`${field}\` that cannot be copied`,
         use.node,
         {
           label: "these entries lie on all threads",
-          help: `return an array with the data of each entry, as in \`[...this.${field}.values()].map((entry) => …)\`, and combine that in the application.`,
+          help: `return an array with the data of each entry, as in \`[...this.${field}.values()].map((entry) => …)\`, and combine that in the application. Or export the classes of the entries, if they hold only data and no \`#\` field.`,
         },
       );
     if (use.kind !== "key")
-      return this.problems.report(
+      return this.refusals.report(
         field,
         "RVN302",
         `\`${method}\` uses all of \`${field}\`, and also changes state or waits`,
@@ -282,7 +287,7 @@ export class Routes {
         },
       );
     if (first === undefined)
-      return this.problems.report(
+      return this.refusals.report(
         field,
         "RVN305",
         `the arguments of \`${method}\` do not give its key in \`${field}\``,
@@ -293,7 +298,7 @@ export class Routes {
         },
       );
     const isSame = first.field === field;
-    this.problems.report(field, "RVN303", `\`${method}\` uses \`${field}\` by a second key`, use.key, {
+    this.refusals.report(field, "RVN303", `\`${method}\` uses \`${field}\` by a second key`, use.key, {
       label: "this key may belong to another thread",
       related: [
         { message: `the call runs on the thread of this key of \`${first.field}\``, span: spanOf(first.node, root) },

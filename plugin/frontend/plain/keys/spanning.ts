@@ -1,30 +1,33 @@
 /** Recognises the methods and timers that treat each entry of a field by itself, so that each thread can do its share. */
 import { ts } from "ts-morph";
 import { isAccess } from "../../desugar/nodes.ts";
-import { isAssigned, unwrapped } from "../../syntax/references.ts";
+import { callOf, isAssigned, unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
-import { reachableFrom, type Effect } from "../pointsTo/heap.ts";
+import { reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import type { Code } from "../serviceClass.ts";
-import { printKey, type Iteration, type TermSearch } from "./terms.ts";
-import { encloses, type Scope } from "./uses.ts";
+import { initializerOf, type FunctionCode } from "../serviceClass.ts";
+import { printKey, type FieldIteration, type TermSearch } from "./terms.ts";
+import { encloses, isDropped, takesAtMost, type Scope } from "./uses.ts";
 
-const statementsOf = ({ body }: Code): readonly ts.Node[] => (ts.isBlock(body) ? body.statements : [body]);
+const statementsOf = ({ body }: FunctionCode): readonly ts.Node[] => (ts.isBlock(body) ? body.statements : [body]);
 
 export class Spanning {
   constructor(private readonly terms: TermSearch) {}
 
   /** Tests whether running a function on each thread does what running it once on all entries would. */
-  isEach(code: Code, scope: Scope, depth = 0): boolean {
-    if (depth > 8 || code.asteriskToken !== undefined || !code.parameters.every((one) => this.#isInert(one, scope)))
+  isEach(code: FunctionCode, scope: Scope, depth = 0): boolean {
+    if (
+      depth > 8 ||
+      code.asteriskToken !== undefined ||
+      !code.parameters.every((parameter) => this.#isInert(parameter, scope))
+    )
       return false;
     return statementsOf(code).every((statement) => this.#isEachStatement(statement, scope, depth));
   }
 
   #isEachStatement(node: ts.Node, scope: Scope, depth: number): boolean {
-    const { terms } = this;
-    const { search } = terms;
+    const { search } = this.terms;
     const next = (inner: ts.Node | undefined): boolean =>
       inner === undefined || this.#isEachStatement(inner, scope, depth);
     if (ts.isBlock(node)) return node.statements.every(next);
@@ -32,33 +35,40 @@ export class Spanning {
       return this.#isInert(node.expression, scope) && next(node.thenStatement) && next(node.elseStatement);
     if (ts.isReturnStatement(node)) return node.expression === undefined;
     if (ts.isExpressionStatement(node) || ts.isVoidExpression(node)) return next(node.expression);
-    if (ts.isForOfStatement(node) || ts.isForInStatement(node)) {
-      const iteration = terms.iterationOf(node.expression, scope, ts.isForInStatement(node) ? "key" : undefined);
-      if (iteration !== undefined) return this.#isIndependent(node, iteration, scope);
-    }
+    const iteration = this.#iterationBy(node, scope);
+    if (iteration !== undefined) return this.#isIndependent(node, iteration, scope);
     if (ts.isCallExpression(node)) {
       const callee = unwrapped(node.expression);
       const field = isAccess(callee) ? search.fieldOf(callee.expression, scope) : undefined;
       if (isAccess(callee) && field !== undefined && accessedName(callee) === "clear") return true;
-      const iteration =
-        isAccess(callee) && accessedName(callee) === "forEach" && terms.iterationOf(callee.expression, scope);
-      const [visit] = node.arguments;
-      // The callback of an array also gets the position, which a thread does not know.
-      const isBlind = visit && ts.isArrowFunction(visit) && visit.parameters.length < (field === undefined ? 2 : 3);
-      if (iteration) return isBlind === true && this.#isIndependent(node, iteration, scope);
       const code = search.calleeOf(node);
       const inner = code && scope.entered.get(node);
       if (code && inner)
-        return node.arguments.every((one) => this.#isInert(one, scope)) && this.isEach(code, inner, depth + 1);
+        return (
+          node.arguments.every((argument) => this.#isInert(argument, scope)) && this.isEach(code, inner, depth + 1)
+        );
     }
     return this.#isInert(node, scope);
+  }
+
+  /** Recognises a loop over a field, or a call of `forEach`. */
+  #iterationBy(node: ts.Node, scope: Scope): FieldIteration | undefined {
+    const { terms } = this;
+    if (ts.isForOfStatement(node)) return terms.iterationOf(node.expression, scope);
+    if (ts.isForInStatement(node)) return terms.iterationOf(node.expression, scope, "key");
+    if (!ts.isCallExpression(node)) return undefined;
+    const [callee, [visit]] = [unwrapped(node.expression), node.arguments];
+    if (!isAccess(callee) || accessedName(callee) !== "forEach") return undefined;
+    // The callback of an array also gets the position, which a thread does not know.
+    const most = terms.search.fieldOf(callee.expression, scope) === undefined ? 1 : 2;
+    return takesAtMost(visit, most) ? terms.iterationOf(callee.expression, scope) : undefined;
   }
 
   /** Tests for code that may run once on each thread, because it has no effect and the same result on all. */
   #isInert(node: ts.Node, scope: Scope): boolean {
     const { search } = this.terms;
     const { facts } = search;
-    const isHarmless = (effect: Effect): boolean =>
+    const isHarmless = (effect: SideEffect): boolean =>
       effect.kind === "write"
         ? !this.changesState(effect)
         : ["name", "capture", "clock", "throw", "test"].includes(effect.kind);
@@ -70,7 +80,7 @@ export class Spanning {
     );
   }
 
-  changesState({ kind, objects }: Effect): boolean {
+  changesState({ kind, objects }: SideEffect): boolean {
     const { state } = this.terms.search.facts;
     return (
       kind === "assign" ||
@@ -84,7 +94,7 @@ export class Spanning {
    *
    * @param output An array to which the rounds may only append.
    */
-  #isIndependent(loop: ts.Node, iteration: Iteration, scope: Scope, output?: ts.Node): boolean {
+  #isIndependent(loop: ts.Node, iteration: FieldIteration, scope: Scope, output?: ts.Node): boolean {
     const { terms } = this;
     const { search } = terms;
     const { facts } = search;
@@ -94,13 +104,15 @@ export class Spanning {
     // The entries that one call inserts on several threads would have no order.
     if (uses.some((use) => use.kind === "key" && use.stored !== undefined && use.field !== iteration.field))
       return false;
-    const writes = uses.filter((use) => use.kind === "key").filter((use) => use.writes);
-    if (
-      writes.some(({ stored }) => stored === undefined) &&
-      writes.some(({ stored }) => stored !== undefined) &&
-      iteration.loop !== loopSourceOf(loop)
-    )
-      return false;
+    const writes = uses
+      .filter((use) => use.kind === "key")
+      .filter((use) => use.writes && use.field === iteration.field);
+    const isReinserted = writes.some(
+      (deletion, index) =>
+        deletion.stored === undefined &&
+        writes.slice(index).some(({ stored, node }) => stored !== undefined && !excludes(deletion.node, node)),
+    );
+    if (isReinserted) return false;
     const direct = nodesIn(loop, (node) => !ts.isFunctionLike(node));
     const leaves = (node: ts.Node): boolean => {
       if (ts.isBreakOrContinueStatement(node) && node.label !== undefined) return true;
@@ -119,7 +131,7 @@ export class Spanning {
         const declaration = isProperty ? undefined : search.declarationOf(name);
         if (declaration === undefined || encloses(loop, declaration) || ts.isSourceFile(ownerOf(declaration)))
           return true;
-        if (declaration === output) return isAppending(name);
+        if (declaration === output) return isAppending(name, facts.service.open.checker);
         if (search.fieldOf(name, scope) !== undefined) return true;
         const isMutable = [...reachableFrom(facts.valuesOf(name))].some(
           (object) => written.has(object) || object.kind === "function",
@@ -129,37 +141,33 @@ export class Spanning {
   }
 
   /** Returns the field to whose entries the elements of a method's result belong. The method must change nothing. */
-  concatenatedField(code: Code, scope: Scope, depth = 0): string | undefined {
+  concatenatedField(code: FunctionCode, scope: Scope, depth = 0): string | undefined {
     const { terms } = this;
     const statements = statementsOf(code);
     const last = statements.at(-1);
-    const result =
-      last && (ts.isReturnStatement(last) ? last.expression : ts.isBlock(code.body) ? undefined : code.body);
-    if (result === undefined || depth > 8 || !code.parameters.every((one) => this.#isInert(one, scope)))
+    const returned = last && ts.isReturnStatement(last) ? last.expression : undefined;
+    const result = ts.isBlock(code.body) ? returned : code.body;
+    if (result === undefined || depth > 8 || !code.parameters.every((parameter) => this.#isInert(parameter, scope)))
       return undefined;
     const output = terms.search.declarationOf(unwrapped(result));
     const loop = statements.at(-2);
-    const value = output && ts.isVariableDeclaration(output) && output.initializer && unwrapped(output.initializer);
-    if (
-      value &&
-      ts.isArrayLiteralExpression(value) &&
-      value.elements.length === 0 &&
-      loop &&
-      ts.isForOfStatement(loop)
-    ) {
+    const value = output && initializerOf(output);
+    const isEmpty = value !== undefined && ts.isArrayLiteralExpression(value) && value.elements.length === 0;
+    if (isEmpty && loop) {
       const before = statements.slice(0, -2);
-      const isFilled = before.some((one) =>
-        nodesIn(one).some((node) => node.parent !== output && terms.search.declarationOf(node) === output),
+      const isFilled = before.some((statement) =>
+        nodesIn(statement).some((node) => node.parent !== output && terms.search.declarationOf(node) === output),
       );
-      const iteration = terms.iterationOf(loop.expression, scope);
-      const isSimple = !isFilled && encloses(code, value) && before.every((one) => this.#isInert(one, scope));
+      const iteration = this.#iterationBy(ts.isExpressionStatement(loop) ? loop.expression : loop, scope);
+      const isSimple =
+        !isFilled && encloses(code, value) && before.every((statement) => this.#isInert(statement, scope));
       return isSimple && iteration && this.#isIndependent(loop, iteration, scope, output) ? iteration.field : undefined;
     }
-    if (!statements.slice(0, -1).every((one) => this.#isInert(one, scope))) return undefined;
+    if (!statements.slice(0, -1).every((statement) => this.#isInert(statement, scope))) return undefined;
     const node = unwrapped(result);
     const [helper, inner] = ts.isCallExpression(node) ? [terms.search.calleeOf(node), scope.entered.get(node)] : [];
     if (helper && inner && ts.isCallExpression(node))
-      return node.arguments.every((one) => this.#isInert(one, scope))
+      return node.arguments.every((argument) => this.#isInert(argument, scope))
         ? this.concatenatedField(helper, inner, depth + 1)
         : undefined;
     const iteration = this.#pipelineOf(node, scope);
@@ -167,13 +175,9 @@ export class Spanning {
   }
 
   /** Recognises a chain of steps that map each element to some elements, without knowing its position. */
-  #pipelineOf(written: ts.Expression, scope: Scope): Iteration | undefined {
+  #pipelineOf(written: ts.Expression, scope: Scope): FieldIteration | undefined {
     const node = unwrapped(written);
-    const isElementwise = (callback: ts.Node | undefined): boolean =>
-      callback !== undefined &&
-      ts.isArrowFunction(callback) &&
-      callback.parameters.length < 2 &&
-      !callback.parameters[0]?.dotDotDotToken;
+
     if (ts.isArrayLiteralExpression(node)) {
       const [only, other] = node.elements;
       return only && other === undefined && ts.isSpreadElement(only)
@@ -185,26 +189,27 @@ export class Spanning {
       return this.terms.iterationOf(node, scope);
     const [name = "", [first, second]] = [accessedName(callee), node.arguments];
     if (this.terms.search.facts.libraryNameOf(callee) === "Array.from")
-      return first && (second === undefined || isElementwise(second)) ? this.#pipelineOf(first, scope) : undefined;
+      return first && (second === undefined || takesAtMost(second, 1)) ? this.#pipelineOf(first, scope) : undefined;
     if (name === "toArray") return this.#pipelineOf(callee.expression, scope);
     if (/^(?:map|filter|flatMap)$/.test(name))
-      return isElementwise(first) ? this.#pipelineOf(callee.expression, scope) : undefined;
+      return takesAtMost(first, 1) ? this.#pipelineOf(callee.expression, scope) : undefined;
     return this.terms.iterationOf(node, scope);
   }
 }
 
-/** A loop over a copy may delete an entry and store it again. One over the field itself would then never end. */
-function loopSourceOf(loop: ts.Node): ts.Node | undefined {
-  const source = ts.isForOfStatement(loop) ? loop.expression : ts.isCallExpression(loop) ? loop.expression : undefined;
-  return source && ts.isCallExpression(loop) && isAccess(source) ? source.expression : source;
+/** Tests whether a later node of a round cannot run after an earlier one, which is in a branch of its own. */
+function excludes(earlier: ts.Node, later: ts.Node): boolean {
+  const branch = ts.findAncestor(
+    earlier,
+    (node) => !ts.isSourceFile(node) && ts.isIfStatement(node.parent) && node.parent.thenStatement === node,
+  );
+  if (branch === undefined || !ts.isIfStatement(branch.parent) || encloses(branch, later)) return false;
+  const last = ts.isBlock(branch) ? branch.statements.at(-1) : undefined;
+  return encloses(branch.parent, later) || (last !== undefined && ts.isContinueStatement(last));
 }
 
-function isAppending({ parent }: ts.Node): boolean {
-  const call = parent.parent;
-  return (
-    ts.isPropertyAccessExpression(parent) &&
-    parent.name.text === "push" &&
-    ts.isCallExpression(call) &&
-    ts.isExpressionStatement(call.parent)
-  );
+/** Tests for `list` in `list.push(…)`, where nothing reads the new length. */
+function isAppending({ parent }: ts.Node, checker: ts.TypeChecker): boolean {
+  const call = isAccess(parent) && accessedName(parent) === "push" ? callOf(parent) : undefined;
+  return call !== undefined && isDropped(call, checker);
 }

@@ -9,55 +9,61 @@ import { isScalar } from "../../types/typeKinds.ts";
 import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
 import { RANDOM_UUID } from "../pointsTo/library.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import { isCode } from "../serviceClass.ts";
-import type { Parameter } from "../signatures.ts";
-import { parametersOf, scopeOf, type Scope, type Use, type UseSearch } from "./uses.ts";
+import { initializerOf, isCode } from "../serviceClass.ts";
+import type { ServiceParameter } from "../signatures.ts";
+import { parametersOf, scopeOf, takesAtMost, type Scope, type StateUse, type UseSearch } from "./uses.ts";
 
-export type Term =
+export type SymbolicValue =
   | { readonly kind: "path"; readonly path: readonly string[]; readonly type: ts.Type; readonly parameter: ts.Node }
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "join"; readonly parts: readonly (string | KeyTerm)[] }
   /** The key of the entry that a loop over a field has reached. */
   | { readonly kind: "visited"; readonly loop: ts.Node }
-  | { readonly kind: "entry" | "pair"; readonly field: string; readonly keys: Terms }
+  | { readonly kind: "entry" | "pair"; readonly field: string; readonly keys: PossibleValues }
   | { readonly kind: "made"; readonly node: ts.ObjectLiteralExpression | ts.NewExpression; readonly scope: Scope }
   /** `part` is a property of an entry. `same` is the value that is being named, as in a recursive call. */
   | { readonly kind: "drawn" | "part" | "nullish" | "same" | "unknown" };
 
 /** The value is one of these. */
-export type Terms = readonly Term[];
+export type PossibleValues = readonly SymbolicValue[];
 
 const Kind = ts.SyntaxKind;
-const UNKNOWN: Terms = [{ kind: "unknown" }];
+const UNKNOWN: PossibleValues = [{ kind: "unknown" }];
 const DEFAULTING = new Set([
   Kind.QuestionQuestionToken,
   Kind.QuestionQuestionEqualsToken,
   Kind.BarBarToken,
   Kind.BarBarEqualsToken,
 ]);
+const LISTINGS = new Map<string, FieldIteration["yields"]>([
+  ["keys", "key"],
+  ["values", "entry"],
+  ["entries", "pair"],
+]);
 /** The number of expressions that may be examined for one service. */
 const MOST_STEPS = 200_000;
 
 /** Returns the term by which a call can be routed. */
-export function routeTermOf(term: Term): KeyTerm | undefined {
+export function routeTermOf(term: SymbolicValue): KeyTerm | undefined {
   if (term.kind === "path") return isScalar(term.type) ? { path: term.path } : undefined;
   return term.kind === "join" ? { join: term.parts } : undefined;
 }
 
 /** Prints the key that some terms all stand for. A thread owns every key that it draws, so those need no names. */
-export function printKey(terms: Terms): string | undefined {
+export function printKey(terms: PossibleValues): string | undefined {
   const names = new Set(
     terms
       .filter(({ kind }) => kind !== "same")
       .map((term) => {
         if (term.kind === "visited") return `visited ${String(term.loop.pos)}`;
-        return term.kind === "drawn" ? "drawn" : (JSON.stringify(routeTermOf(term)) as string | undefined);
+        const routed = routeTermOf(term);
+        return term.kind === "drawn" ? "drawn" : routed && JSON.stringify(routed);
       }),
   );
   return names.size === 1 ? [...names][0] : undefined;
 }
 
-export interface Iteration {
+export interface FieldIteration {
   readonly field: string;
   /** The expression that reads the field. */
   readonly loop: ts.Node;
@@ -66,9 +72,9 @@ export interface Iteration {
 
 export class TermSearch {
   /** The parameters of the methods, by their scopes. */
-  readonly roots = new Map<Scope, readonly Parameter[]>();
+  readonly roots = new Map<Scope, readonly ServiceParameter[]>();
   /** The uses in all methods and timers. */
-  readonly uses: Use[] = [];
+  readonly uses: StateUse[] = [];
   readonly #active = new Map<ts.Node, Set<Scope>>();
   readonly #assumed = new Set<string>();
   readonly #holding = new Map<string, boolean>();
@@ -77,7 +83,7 @@ export class TermSearch {
 
   constructor(readonly search: UseSearch) {}
 
-  termsOf(written: ts.Node, scope: Scope): Terms {
+  termsOf(written: ts.Node, scope: Scope): PossibleValues {
     const node = unwrapped(written as ts.Expression);
     const active = cached(this.#active, node, () => new Set());
     if (active.has(scope)) return [{ kind: "same" }];
@@ -88,9 +94,9 @@ export class TermSearch {
     return terms;
   }
 
-  #derive(node: ts.Expression, scope: Scope): Terms {
+  #derive(node: ts.Expression, scope: Scope): PossibleValues {
     const { search } = this;
-    const next = (part: ts.Node): Terms => this.termsOf(part, scope);
+    const next = (part: ts.Node): PossibleValues => this.termsOf(part, scope);
     if (ts.isStringLiteralLike(node)) return [{ kind: "text", text: node.text }];
     if (node.kind === Kind.NullKeyword || (ts.isIdentifier(node) && node.text === "undefined"))
       return [{ kind: "nullish" }];
@@ -112,7 +118,8 @@ export class TermSearch {
       if (kind === Kind.EqualsToken) return next(node.right);
       if (DEFAULTING.has(kind)) return [...next(node.left), ...next(node.right)];
       const sides = kind === Kind.PlusToken ? [next(node.left), next(node.right)] : [];
-      const isText = (terms: Terms): boolean => terms.every((term) => term.kind === "text" || term.kind === "join");
+      const isText = (terms: PossibleValues): boolean =>
+        terms.every((term) => term.kind === "text" || term.kind === "join");
       return sides.some(isText) ? join(sides) : UNKNOWN;
     }
     if (isAccess(node)) {
@@ -141,23 +148,19 @@ export class TermSearch {
     return code && inner ? this.resultsOf(code, inner) : UNKNOWN;
   }
 
-  resultsOf(code: { readonly body: ts.ConciseBody }, scope: Scope): Terms {
+  resultsOf(code: { readonly body: ts.ConciseBody }, scope: Scope): PossibleValues {
     const results = returnedBy(code);
     return results.length === 0 ? UNKNOWN : results.flatMap((result) => this.termsOf(result, scope));
   }
 
-  #variable(declaration: ts.Node, inner: Scope): Terms {
+  #variable(declaration: ts.Node, inner: Scope): PossibleValues {
     const scope = scopeOf(declaration, inner);
     const isVariable =
       ts.isVariableDeclaration(declaration) || ts.isParameter(declaration) || ts.isBindingElement(declaration);
     if (!isVariable) return UNKNOWN;
     const isConstant = (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0;
     if (scope === undefined) {
-      const value =
-        isConstant &&
-        ts.isVariableDeclaration(declaration) &&
-        declaration.initializer &&
-        unwrapped(declaration.initializer);
+      const value = isConstant ? initializerOf(declaration) : undefined;
       return value && ts.isStringLiteralLike(value) ? [{ kind: "text", text: value.text }] : UNKNOWN;
     }
     const assigned = (isConstant ? [] : this.#assignmentsTo(declaration)).flatMap((target) => {
@@ -175,16 +178,20 @@ export class TermSearch {
     declaration: ts.VariableDeclaration | ts.ParameterDeclaration | ts.BindingElement,
   ): readonly ts.Node[] {
     const text = declaration.name.getText();
+    const isMention = (node: ts.Node): boolean =>
+      ts.isIdentifier(node) && node.text === text && node !== declaration.name;
+    const isRedeclared = (node: ts.Node): boolean => ts.isVariableDeclaration(node.parent) && node.parent.name === node;
     const isTarget = (node: ts.Node): boolean =>
-      ts.isIdentifier(node) &&
-      node.text === text &&
-      node !== declaration.name &&
-      (isAssigned(node) || (ts.isVariableDeclaration(node.parent) && node.parent.name === node)) &&
-      this.search.declarationOf(node) === declaration;
-    return cached(this.#assignments, declaration, () => nodesIn(ownerOf(declaration)).filter(isTarget));
+      (isAssigned(node) || isRedeclared(node)) && this.search.declarationOf(node) === declaration;
+    return cached(this.#assignments, declaration, () =>
+      nodesIn(ownerOf(declaration)).filter(isMention).filter(isTarget),
+    );
   }
 
-  #initial(declaration: ts.VariableDeclaration | ts.ParameterDeclaration | ts.BindingElement, scope: Scope): Terms {
+  #initial(
+    declaration: ts.VariableDeclaration | ts.ParameterDeclaration | ts.BindingElement,
+    scope: Scope,
+  ): PossibleValues {
     const { initializer } = declaration;
     if (ts.isVariableDeclaration(declaration)) {
       const statement = declaration.parent.parent;
@@ -207,7 +214,7 @@ export class TermSearch {
     const index = parametersOf(code).indexOf(declaration);
     if (code !== scope.code) return this.#callbackArgument(code, index, scope);
     const root = this.roots.get(scope)?.[index];
-    const given: Terms = root
+    const given: PossibleValues = root
       ? [{ kind: "path", path: [root.described.name], type: root.type, parameter: root.node }]
       : [];
     const passed = scope.calls.flatMap((call) =>
@@ -218,7 +225,7 @@ export class TermSearch {
   }
 
   /** Names a parameter of a function that is written as the argument of a call. */
-  #callbackArgument(code: ts.Node, index: number, scope: Scope): Terms {
+  #callbackArgument(code: ts.Node, index: number, scope: Scope): PossibleValues {
     const call = code.parent;
     if (!ts.isCallExpression(call) || (ts.isFunctionExpression(code) && code.name !== undefined)) return UNKNOWN;
     const callee = unwrapped(call.expression);
@@ -241,7 +248,7 @@ export class TermSearch {
   }
 
   /** Recognises an expression that lists the entries of a field, or those that a filter selects. */
-  iterationOf(written: ts.Expression, scope: Scope, yields?: Iteration["yields"]): Iteration | undefined {
+  iterationOf(written: ts.Expression, scope: Scope, yields?: FieldIteration["yields"]): FieldIteration | undefined {
     const { search } = this;
     const node = unwrapped(written);
     const field = search.fieldOf(node, scope);
@@ -262,20 +269,18 @@ export class TermSearch {
     const [name = "", [first, second]] = [accessedName(callee), node.arguments];
     const library = search.facts.libraryNameOf(callee);
     if (library === "Array.from") return first && second === undefined ? this.iterationOf(first, scope) : undefined;
-    const isBlind =
-      first && ts.isArrowFunction(first) && first.parameters.length < 2 && !first.parameters[0]?.dotDotDotToken;
-    if ((name === "filter" && isBlind === true) || name === "toArray")
+    if ((name === "filter" && takesAtMost(first, 1)) || name === "toArray")
       return this.iterationOf(callee.expression, scope);
-    const listed = name === "keys" ? "key" : name === "values" ? "entry" : name === "entries" ? "pair" : undefined;
+    const listed = LISTINGS.get(name);
     const source = library === `Object.${name}` ? first : callee.expression;
     return listed && source && this.iterationOf(source, scope, listed);
   }
 
-  #property(objects: Terms, name: string | undefined): Terms {
+  #property(objects: PossibleValues, name: string | undefined): PossibleValues {
     return name === undefined ? UNKNOWN : objects.flatMap((object) => this.#propertyOf(object, name));
   }
 
-  #propertyOf(object: Term, name: string): Terms {
+  #propertyOf(object: SymbolicValue, name: string): PossibleValues {
     const { facts } = this.search;
     switch (object.kind) {
       case "nullish":
@@ -283,7 +288,8 @@ export class TermSearch {
       case "part":
         return [object];
       case "pair":
-        return name === "0" ? object.keys : name === "1" ? [{ ...object, kind: "entry" }] : UNKNOWN;
+        if (name === "0") return object.keys;
+        return name === "1" ? [{ ...object, kind: "entry" }] : UNKNOWN;
       case "entry":
         return this.#holdsKey(object.field, name) ? object.keys : [{ kind: "part" }];
       case "path": {
@@ -309,7 +315,9 @@ export class TermSearch {
         const { node, scope } = object;
         const writes = facts.writesTo(node, name);
         if (ts.isNewExpression(node)) return this.#field(node.expression, node, name, writes, scope);
-        const last = node.properties.findLast((one) => one.name === undefined || (nameOf(one.name) ?? name) === name);
+        const last = node.properties.findLast(
+          (property) => property.name === undefined || (nameOf(property.name) ?? name) === name,
+        );
         if (last?.name === undefined || writes.length > 0 || nameOf(last.name) === undefined) return UNKNOWN;
         if (ts.isPropertyAssignment(last)) return this.termsOf(last.initializer, scope);
         return ts.isShorthandPropertyAssignment(last) ? this.termsOf(last.name, scope) : UNKNOWN;
@@ -326,7 +334,7 @@ export class TermSearch {
     name: string,
     writes: readonly ts.Node[],
     caller: Scope,
-  ): Terms {
+  ): PossibleValues {
     const node = this.search.declarationOf(made);
     if (node === undefined || !ts.isClassDeclaration(node)) return UNKNOWN;
     const own = node.members.find((member) => member.name && !isStatic(member) && nameOf(member.name) === name);
@@ -339,7 +347,7 @@ export class TermSearch {
     const scope = this.search.enter(code, call, call.arguments ?? [], caller, false);
     if (scope === undefined) return UNKNOWN;
     const parameter = code.parameters.find(
-      (one) => ts.isParameterPropertyDeclaration(one, code) && one.name.text === name,
+      (parameter) => ts.isParameterPropertyDeclaration(parameter, code) && parameter.name.text === name,
     );
     if (parameter !== undefined) return writes.length === 0 ? this.#initial(parameter, scope) : UNKNOWN;
     const expressions = [...(code.body?.statements ?? [])]
@@ -377,26 +385,19 @@ export class TermSearch {
   }
 }
 
-function visitedBy(iteration: Iteration | undefined): Terms {
+function visitedBy(iteration: FieldIteration | undefined): PossibleValues {
   if (iteration === undefined) return UNKNOWN;
   const { field, loop, yields } = iteration;
-  const keys: Terms = [{ kind: "visited", loop }];
+  const keys: PossibleValues = [{ kind: "visited", loop }];
   return yields === "key" ? keys : [{ kind: yields, field, keys }];
 }
 
-function join(pieces: readonly (string | Terms)[]): Terms {
+function join(pieces: readonly (string | PossibleValues)[]): PossibleValues {
   const parts: (string | KeyTerm)[] = [];
   for (const piece of pieces) {
-    const [term] = typeof piece === "string" ? [{ kind: "text", text: piece } as const] : piece;
-    const isSingle =
-      typeof piece === "string" ||
-      piece.length === 1 ||
-      (printKey(piece) !== undefined && piece.every(({ kind }) => kind !== "same"));
-    const inner =
-      term?.kind === "text" ? [term.text] : term?.kind === "join" ? term.parts : [term && routeTermOf(term)];
-    for (const part of inner) {
+    for (const part of typeof piece === "string" ? [piece] : partsOf(piece)) {
       const last = parts.at(-1);
-      if (part === undefined || !isSingle) return UNKNOWN;
+      if (part === undefined) return UNKNOWN;
       if (typeof part === "string" && typeof last === "string") parts[parts.length - 1] = last + part;
       else if (part !== "") parts.push(part);
     }
@@ -404,4 +405,13 @@ function join(pieces: readonly (string | Terms)[]): Terms {
   return parts.every((part) => typeof part === "string")
     ? [{ kind: "text", text: parts.join("") }]
     : [{ kind: "join", parts }];
+}
+
+/** Lists what a value adds to a template. Undefined stands for a part that the router cannot compute. */
+function partsOf(terms: PossibleValues): readonly (string | KeyTerm | undefined)[] {
+  const [term] = terms;
+  const areEqual = printKey(terms) !== undefined && terms.every(({ kind }) => kind !== "same");
+  if (term === undefined || (terms.length > 1 && !areEqual)) return [undefined];
+  if (term.kind === "text") return [term.text];
+  return term.kind === "join" ? term.parts : [routeTermOf(term)];
 }

@@ -13,14 +13,14 @@ import {
   type MemberAccess,
 } from "../../desugar/nodes.ts";
 import { isAssigned, isAssignmentOperator, isWrapper, unwrapped } from "../../syntax/references.ts";
-import type { Facts } from "../facts.ts";
+import type { ServiceFacts } from "../facts.ts";
 import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
 import { isThisName } from "../pointsTo/operations.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import { codeOf, isCode, type Code } from "../serviceClass.ts";
+import { codeOf, initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
 
 /** An expression, with the activation in which it is evaluated. */
-export interface Operand {
+export interface ScopedExpression {
   readonly node: ts.Expression;
   readonly scope: Scope;
 }
@@ -33,13 +33,13 @@ export interface Scope {
   /** The activation in which a local function was declared. */
   readonly outer: Scope | undefined;
   /** The arguments of each call. Recursion adds further ones, and undefined stands for unknown ones. */
-  readonly calls: (readonly Operand[] | undefined)[];
-  /** The variables that hold a keyed field. */
+  readonly calls: (readonly ScopedExpression[] | undefined)[];
+  /** The parameters that hold a keyed field. */
   readonly aliases: Map<ts.Node, string>;
   readonly entered: Map<ts.Node, Scope>;
 }
 
-export type Use = { readonly node: ts.Node; readonly scope: Scope } & (
+export type StateUse = { readonly node: ts.Node; readonly scope: Scope } & (
   | {
       readonly kind: "key";
       readonly field: string;
@@ -56,6 +56,7 @@ const BY_KEY = new Set(["get", "has", "set", "add", "delete", "getOrInsert", "ge
 const LISTING = /^(?:Map|Set|Array\.from|Object\.(?:values|entries|fromEntries)|structuredClone)$/;
 /** Helpers are inlined, so their number may grow exponentially. */
 const MOST_SCOPES = 20_000;
+const LONGEST_ALIAS = 8;
 
 function outermost(node: ts.Node): ts.Node {
   return isWrapper(node.parent) ? outermost(node.parent) : node;
@@ -75,6 +76,15 @@ export function scopeOf(declaration: ts.Node, scope: Scope | undefined): Scope |
   return scope === undefined || encloses(scope.code, declaration) ? scope : scopeOf(declaration, scope.outer);
 }
 
+/** Tests for a callback that is written in place, and sees no more than so many arguments. */
+export function takesAtMost(callback: ts.Node | undefined, count: number): boolean {
+  if (callback === undefined || !(ts.isArrowFunction(callback) || ts.isFunctionExpression(callback))) return false;
+  return (
+    callback.parameters.length <= count &&
+    callback.parameters.every(({ dotDotDotToken }) => dotDotDotToken === undefined)
+  );
+}
+
 export function parametersOf(code: ts.SignatureDeclaration): readonly ts.ParameterDeclaration[] {
   return code.parameters.filter(({ name }) => !isThisName(name));
 }
@@ -88,23 +98,26 @@ export function isDropped(node: ts.Node, checker: ts.TypeChecker): boolean {
     return encloses(parent.right, node) && isDropped(parent, checker);
   if (!ts.isArrowFunction(parent) || !encloses(parent.body, node)) return false;
   const signatures = checker.getContextualType(parent)?.getNonNullableType().getCallSignatures() ?? [];
-  return signatures.length > 0 && signatures.every((one) => (one.getReturnType().flags & ts.TypeFlags.Void) !== 0);
+  return (
+    signatures.length > 0 &&
+    signatures.every((signature) => (signature.getReturnType().flags & ts.TypeFlags.Void) !== 0)
+  );
 }
 
 export class UseSearch {
   #count = 0;
-  #found: Use[] = [];
+  #found: StateUse[] = [];
   #walked = new Set<Scope>();
   #skipped: ReadonlySet<ts.Node> = new Set();
 
-  constructor(readonly facts: Facts) {}
+  constructor(readonly facts: ServiceFacts) {}
 
   createScope(code: ts.Node, caller?: Scope, outer?: Scope): Scope {
     return { id: this.#count++, code, caller, outer, calls: [], aliases: new Map(), entered: new Map() };
   }
 
   /** @param skipped Code that is examined by itself. */
-  usesIn(node: ts.Node, scope: Scope, skipped: ReadonlySet<ts.Node> = new Set()): readonly Use[] {
+  usesIn(node: ts.Node, scope: Scope, skipped: ReadonlySet<ts.Node> = new Set()): readonly StateUse[] {
     [this.#found, this.#walked, this.#skipped] = [[], new Set([scope]), skipped];
     this.#visit(node, scope);
     return this.#found;
@@ -116,14 +129,24 @@ export class UseSearch {
   }
 
   /** Returns the keyed field that an expression is. */
-  fieldOf(written: ts.Expression, scope: Scope): string | undefined {
+  fieldOf(written: ts.Expression, scope: Scope, depth = 0): string | undefined {
     const node = unwrapped(written);
     if (isAccess(node)) {
       const name = this.facts.isSelf(unwrapped(node.expression)) ? accessedName(node) : undefined;
       return name !== undefined && this.facts.keyed.has(name) ? name : undefined;
     }
     const declaration = this.declarationOf(node);
-    return declaration && scopeOf(declaration, scope)?.aliases.get(declaration);
+    if (declaration === undefined) return undefined;
+    if (ts.isParameter(declaration)) return scopeOf(declaration, scope)?.aliases.get(declaration);
+    if (ts.isVariableDeclaration(declaration)) {
+      const value = declaration.parent.flags & ts.NodeFlags.Const ? initializerOf(declaration) : undefined;
+      // Constants may name each other in a cycle.
+      return value !== undefined && depth < LONGEST_ALIAS ? this.fieldOf(value, scope, depth + 1) : undefined;
+    }
+    if (!ts.isBindingElement(declaration)) return undefined;
+    const whole = initializerOf(declaration.parent.parent);
+    const name = whole && this.facts.isSelf(whole) ? nameOf(declaration.propertyName ?? declaration.name) : undefined;
+    return name !== undefined && this.facts.keyed.has(name) ? name : undefined;
   }
 
   /** Lists the declarations that `this.name` or `super.name` selects. */
@@ -131,7 +154,7 @@ export class UseSearch {
     const { classes, members } = this.facts.service;
     const name = accessedName(access) ?? "?";
     const depthOf = (member: ts.Node | undefined): number =>
-      classes.findIndex((one) => member && encloses(one, member));
+      classes.findIndex((owner) => member && encloses(owner, member));
     const depth = depthOf(thisContainer(access));
     const isSuper = access.expression.kind === ts.SyntaxKind.SuperKeyword;
     const visible = (members.get(name) ?? []).filter((member) =>
@@ -141,7 +164,7 @@ export class UseSearch {
   }
 
   /** Returns the function that a call certainly runs. */
-  calleeOf(call: ts.CallExpression): Code | undefined {
+  calleeOf(call: ts.CallExpression): FunctionCode | undefined {
     const callee = unwrapped(call.expression);
     if (isAccess(callee) && this.facts.isSelf(unwrapped(callee.expression))) {
       const [member] = this.#membersOf(callee);
@@ -198,7 +221,7 @@ export class UseSearch {
   }
 
   /** Tests for a function that a constant or a declaration inside another function names. It is walked where it is named. */
-  #localCode(declaration: ts.Node | undefined, scope: Scope): Code | undefined {
+  #localCode(declaration: ts.Node | undefined, scope: Scope): FunctionCode | undefined {
     if (declaration === undefined || declaration === scope.code || ts.isSourceFile(ownerOf(declaration)))
       return undefined;
     const isFixed = ts.isVariableDeclaration(declaration) && (declaration.parent.flags & ts.NodeFlags.Const) !== 0;
@@ -258,7 +281,9 @@ export class UseSearch {
       if (code === undefined) {
         // A function in a field would receive the service as its `this`.
         const callees = call === undefined ? [] : [...(facts.pointsTo.heap.callees.get(call) ?? [])];
-        if (callees.some((callee) => usesThis(callee) && !facts.service.classes.some((one) => one === callee.parent)))
+        if (
+          callees.some((callee) => usesThis(callee) && !facts.service.classes.some((owner) => owner === callee.parent))
+        )
           report("escape", parent);
       } else if (ts.isAccessor(code))
         this.#walk(code, code === members[0] ? parent : parent.expression, undefined, scope);
@@ -282,21 +307,17 @@ export class UseSearch {
 
   /** Tests for the statement `this.method = this.method.bind(this)`. */
   #isRebinding(node: ts.Node): boolean {
-    if (!isAssignment(node) || !isUnused(node) || !ts.isCallExpression(node.right) || !this.#isBinding(node.right))
+    if (!isAssignment(node) || !isUnused(node)) return false;
+    if (!ts.isCallExpression(node.right) || !this.#isBinding(node.right) || node.right.arguments.length > 1)
       return false;
     const method = (node.right.expression as MemberAccess).expression as MemberAccess;
     const { left } = node;
-    return (
-      node.right.arguments.length === 1 &&
-      isAccess(left) &&
-      this.facts.isSelf(left.expression) &&
-      accessedName(left) === accessedName(method)
-    );
+    return isAccess(left) && this.facts.isSelf(left.expression) && accessedName(left) === accessedName(method);
   }
 
   #alias(field: string, declaration: ts.VariableDeclaration | ts.BindingElement, scope: Scope): void {
-    scope.aliases.set(declaration, field);
-    this.#found.push({ kind: ts.isIdentifier(declaration.name) ? "alias" : "leak", field, node: declaration, scope });
+    const isFollowed = ts.isIdentifier(declaration.name) && this.fieldOf(declaration.name, scope) === field;
+    this.#found.push({ kind: isFollowed ? "alias" : "leak", field, node: declaration, scope });
   }
 
   #visitField(field: string, written: ts.Node, scope: Scope): void {
@@ -319,7 +340,8 @@ export class UseSearch {
         const key = ts.isElementAccessExpression(parent) ? parent.argumentExpression : parent.name;
         // A function that is called as a property would receive the record as its `this`.
         if (callWith(parent) !== undefined) return whole("leak");
-        const stored = isAssigned(parent) ? (isAssignment(user) ? user.right : parent) : undefined;
+        const value = isAssignment(user) ? user.right : parent;
+        const stored = isAssigned(parent) ? value : undefined;
         return byKey(parent, key, stored !== undefined || ts.isDeleteExpression(user), stored);
       }
       const [name = "", call] = [accessedName(parent), callWith(parent)];
@@ -332,20 +354,12 @@ export class UseSearch {
       }
       if (name === "keys" || name === "clear") return whole(name);
       // The third argument of a callback is the collection.
-      const isVisiting =
-        name === "forEach" &&
-        isCode(first) &&
-        first.parameters.length < 3 &&
-        first.parameters.every((one) => !one.dotDotDotToken);
+      const isVisiting = name === "forEach" && takesAtMost(first, 2);
       return whole(isVisiting || name === "values" || name === "entries" ? "entries" : "leak");
     }
-    if (
-      ts.isBinaryExpression(parent) &&
-      parent.operatorToken.kind === ts.SyntaxKind.InKeyword &&
-      parent.right === node &&
-      isRecord
-    )
-      return byKey(parent, parent.left, false);
+    const isSearched =
+      ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.InKeyword && parent.right === node;
+    if (isSearched && isRecord) return byKey(parent, parent.left, false);
     if (ts.isForInStatement(parent)) return whole("keys");
     if (ts.isForOfStatement(parent) || ts.isSpreadElement(parent) || ts.isSpreadAssignment(parent))
       return whole("entries");
@@ -362,18 +376,9 @@ export class UseSearch {
     const parameter = code && parametersOf(code)[index];
     const isPassed =
       parameter !== undefined && ts.isIdentifier(parameter.name) && parameter.dotDotDotToken === undefined;
-    if (
-      code === undefined ||
-      !isPassed ||
-      (ts.isIdentifier(parent.expression) && !this.#isStaticallyScoped(code, scope))
-    )
-      return whole("leak");
+    if (code === undefined || !isPassed) return whole("leak");
     whole("alias");
     this.#walk(code, parent, operands, scope);
-  }
-
-  #isStaticallyScoped(code: Code, scope: Scope): boolean {
-    return ts.isSourceFile(ownerOf(code)) || scopeOf(code, scope) !== undefined;
   }
 }
 

@@ -10,10 +10,22 @@ import {
   isStatic,
   isUpdate,
   thisContainer,
+  type MemberAccess,
 } from "../../desugar/nodes.ts";
 import { isAssignmentOperator, isWrapper, unwrapped } from "../../syntax/references.ts";
 import { isScalar } from "../../types/typeKinds.ts";
-import { cellOf, ELEMENTS, PROTOTYPE, union, type Call, type Frame, type HeapObject, type Values } from "./heap.ts";
+import {
+  cellOf,
+  ELEMENTS,
+  isBeforeCalls,
+  PROTOTYPE,
+  TooLarge,
+  union,
+  type AbstractCall,
+  type Frame,
+  type AbstractObject,
+  type Values,
+} from "./heap.ts";
 import { copyProperties, promiseOf } from "./library.ts";
 import { callBuiltin, callMethod, STICKY } from "./methods.ts";
 import { DECORATED, GETTER, IMPLICIT, isThisName, Operations, SETTER, SYMBOLS } from "./operations.ts";
@@ -45,53 +57,52 @@ function keyOf(key: ts.Node): string | undefined {
   return isSymbol ? SYMBOLS : undefined;
 }
 
-export function accessedName(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): string | undefined {
+export function accessedName(node: MemberAccess): string | undefined {
   return ts.isPropertyAccessExpression(node) ? node.name.text : keyOf(node.argumentExpression);
+}
+
+export interface AnalysedCode {
+  /** Selects the functions that run even if no code calls them. */
+  readonly isCalled?: (code: ts.Node) => boolean;
+  /** Selects the modules of the project that do not count as packages. */
+  readonly isRead?: (file: ts.SourceFile) => boolean;
 }
 
 export class PointsTo {
   readonly heap: Operations;
   readonly variables: Variables;
   /** The classes by their declarations. */
-  readonly classes = new Map<ts.Node, Set<HeapObject>>();
+  readonly classes = new Map<ts.Node, Set<AbstractObject>>();
   /** The decorators that may replace what they decorate. */
   readonly decorators = new Set<ts.Decorator>();
-  /** The work that is left, in nodes. */
-  #budget = 30_000_000;
+  readonly #isCalled: (code: ts.Node) => boolean;
   readonly #primitives = new Map<ts.Node, boolean>();
-  readonly #tasks = new Map<Frame, () => void>();
 
   /**
    * @param root Stands for the place of all implicit calls.
-   * @param isCalled Selects the functions that run even if no code calls them.
    */
-  constructor(
-    program: ts.Program,
-    root: ts.Node,
-    private readonly isCalled: (code: ts.Node) => boolean = () => false,
-  ) {
+  constructor(program: ts.Program, root: ts.Node, { isCalled = () => false, isRead = () => true }: AnalysedCode = {}) {
     this.heap = new Operations(program.getTypeChecker(), root);
-    this.variables = new Variables(this.heap, program);
-  }
-
-  /** Adds code that has no source, such as the runtime's calls of the service. */
-  addTask(frame: Frame, task: () => void): void {
-    this.#tasks.set(frame, task);
-    this.heap.pending.add(frame);
+    this.variables = new Variables(this.heap, program, isRead);
+    this.#isCalled = isCalled;
   }
 
   /** Returns false if the code is too large. */
   solve(): boolean {
     const { heap } = this;
-    for (const next of heap.pending) {
-      heap.pending.delete(next);
-      heap.frame = heap.originals.get(next) ?? next;
-      const task = this.#tasks.get(heap.frame);
-      if (task === undefined) this.#run(heap.frame);
-      else task();
-      if (this.#budget < 0) return false;
+    try {
+      for (const next of heap.pending) {
+        heap.pending.delete(next);
+        heap.frame = heap.originals.get(next) ?? next;
+        const task = heap.tasks.get(heap.frame);
+        if (task === undefined) this.#run(heap.frame);
+        else task();
+      }
+      return true;
+    } catch (error) {
+      if (error instanceof TooLarge) return false;
+      throw error;
     }
-    return true;
   }
 
   #run(frame: Frame): void {
@@ -136,7 +147,6 @@ export class PointsTo {
   evaluate(node: ts.Node | undefined): Values {
     if (node === undefined) return [];
     const values = this.#valuesOf(node);
-    this.#budget -= 1 + values.length;
     if (values.length > 0 && this.heap.frame.phase === "call") {
       const known = cached(this.heap.values, node, () => new Set());
       for (const value of values) known.add(value);
@@ -147,7 +157,7 @@ export class PointsTo {
   #valuesOf(node: ts.Node): Values {
     const { heap } = this;
     if (ts.isIdentifier(node)) return this.variables.read(node);
-    if (isAccess(node)) return this.#unlessPrimitive(heap.read(this.#receiver(node), accessedName(node), node), node);
+    if (isAccess(node)) return this.#unlessPrimitive(this.#access(node), node);
     if (ts.isCallExpression(node) || ts.isNewExpression(node))
       return this.#call(node, node.expression, node.arguments ?? []);
     if (ts.isBinaryExpression(node)) return this.#binary(node);
@@ -201,11 +211,26 @@ export class PointsTo {
     return [];
   }
 
+  #access(node: MemberAccess): Values {
+    const { heap } = this;
+    const [receivers, name] = [this.#receiver(node), accessedName(node)];
+    // No number names a method.
+    const mayInherit =
+      name === undefined && receivers.some(({ kind, cells }) => kind === "object" && cells.get(PROTOTYPE)?.values.size);
+    const index =
+      mayInherit && ts.isElementAccessExpression(node)
+        ? heap.checker.getTypeAtLocation(node.argumentExpression)
+        : undefined;
+    return index && index.flags & ts.TypeFlags.NumberLike
+      ? heap.elements(receivers, node)
+      : heap.read(receivers, name, node);
+  }
+
   /** Shared data also stands for its primitives, which would seem to be shared wherever they are stored. */
   #unlessPrimitive(values: Values, node: ts.Node): Values {
     const { checker, frame } = this.heap;
-    const isShared = ({ kind, phase }: HeapObject): boolean =>
-      (kind === "data" || kind === "foreign") && (phase === "load" || phase === "construct");
+    const isShared = ({ kind, phase }: AbstractObject): boolean =>
+      (kind === "data" || kind === "foreign") && isBeforeCalls(phase);
     if ((frame.phase !== "call" && frame.phase !== "construct") || !values.some(isShared)) return values;
     return cached(this.#primitives, node, () => isScalar(checker.getTypeAtLocation(node))) ? [] : values;
   }
@@ -241,7 +266,7 @@ export class PointsTo {
     } else this.#children(node);
   }
 
-  #receiver(node: ts.PropertyAccessExpression | ts.ElementAccessExpression): Values {
+  #receiver(node: MemberAccess): Values {
     if (ts.isElementAccessExpression(node)) this.evaluate(node.argumentExpression);
     return this.evaluate(node.expression);
   }
@@ -262,10 +287,12 @@ export class PointsTo {
       : classes.flatMap((made) => this.heap.load(made, "prototype"));
   }
 
-  #operands(node: ts.Node, expressions: readonly ts.Node[]): Call {
+  #operands(node: ts.Node, expressions: readonly ts.Node[]): AbstractCall {
     const first = expressions.findIndex(ts.isSpreadElement);
-    const all = expressions.map((one) =>
-      ts.isSpreadElement(one) ? this.heap.iterate(this.evaluate(one.expression), one) : this.evaluate(one),
+    const all = expressions.map((argument) =>
+      ts.isSpreadElement(argument)
+        ? this.heap.iterate(this.evaluate(argument.expression), argument)
+        : this.evaluate(argument),
     );
     if (first < 0) return { node, self: [], operands: all };
     return { node, self: [], operands: all.slice(0, first), spread: union(...all.slice(first)) };
@@ -292,7 +319,7 @@ export class PointsTo {
       const self = this.#this(callee);
       const own = receivers.filter(({ kind }) => kind !== "library");
       const inherited =
-        own.length < receivers.length || own.some((one) => heap.builtinClassOf(one, accessedName(callee)));
+        own.length < receivers.length || own.some((value) => heap.builtinClassOf(value, accessedName(callee)));
       const results = heap.call(heap.read(own, accessedName(callee), callee), { ...call, self });
       return union(results, inherited ? callBuiltin(heap, accessedName(callee) ?? "", callee, { ...call, self }) : []);
     }
@@ -316,7 +343,7 @@ export class PointsTo {
     if (kind === Kind.InstanceOfKeyword && left.some(({ name }) => name === ARGUMENT))
       this.heap.record("test", node, right);
     if (kind === Kind.InstanceOfKeyword) {
-      const classes = right.filter((one) => one.kind === "function" || one.kind === "object");
+      const classes = right.filter((value) => value.kind === "function" || value.kind === "object");
       this.heap.call(this.heap.read(classes, SYMBOLS, node), { node, self: classes, operands: [left] });
     }
     if (kind === Kind.AmpersandAmpersandToken || kind === Kind.CommaToken) return right;
@@ -357,12 +384,12 @@ export class PointsTo {
   }
 
   #elementAt(values: Values, index: number, node: ts.Node): Values {
-    const isArray = ({ name }: HeapObject): boolean => name === "Array";
+    const isArray = ({ name }: AbstractObject): boolean => name === "Array";
     const others = values.filter((value) => !isArray(value));
     return union(this.heap.read(values.filter(isArray), String(index), node), this.heap.iterate(others, node));
   }
 
-  #rest(values: Values, node: ts.Node): HeapObject {
+  #rest(values: Values, node: ts.Node): AbstractObject {
     const rest = this.heap.allocate("object", node);
     copyProperties(this.heap, values, node, (name, held) => this.heap.store(rest, name, held));
     return rest;
@@ -394,19 +421,24 @@ export class PointsTo {
     return values;
   }
 
-  #function(node: ts.Node): HeapObject {
+  #function(node: ts.Node): AbstractObject {
     const made = this.heap.allocate("function", node, { scope: this.heap.frame });
     if (ts.isFunctionDeclaration(node) || ts.isFunctionExpression(node))
       this.heap.store(made, "prototype", [this.heap.allocate("object", node)]);
-    if (this.isCalled(node)) this.heap.call([made], { node, self: [], operands: [] });
+    if (this.#isCalled(node)) this.heap.call([made], { node, self: [], operands: [] });
     return made;
   }
 
-  #define(holder: HeapObject, member: ts.NamedDeclaration & { readonly name: ts.PropertyName }, values: Values): void {
+  #define(
+    holder: AbstractObject,
+    member: ts.NamedDeclaration & { readonly name: ts.PropertyName },
+    values: Values,
+  ): void {
     const { heap } = this;
     if (ts.isComputedPropertyName(member.name)) this.evaluate(member.name.expression);
     const name = nameOf(member.name);
-    const prefix = ts.isGetAccessor(member) ? GETTER : ts.isSetAccessor(member) ? SETTER : undefined;
+    const ofAccessor = ts.isGetAccessor(member) ? GETTER : SETTER;
+    const prefix = ts.isAccessor(member) ? ofAccessor : undefined;
     if (prefix === undefined) heap.store(holder, name ?? ELEMENTS, values);
     else for (const cell of [prefix + (name ?? ""), prefix]) heap.store(holder, cell, values);
     const isOwnGetter = prefix === GETTER && ts.isObjectLiteralExpression(member.parent);
@@ -418,7 +450,7 @@ export class PointsTo {
       );
   }
 
-  #object(node: ts.ObjectLiteralExpression): HeapObject {
+  #object(node: ts.ObjectLiteralExpression): AbstractObject {
     const { heap } = this;
     const object = heap.allocate("object", node);
     node.properties.forEach((property, index) => {
@@ -435,13 +467,13 @@ export class PointsTo {
     return object;
   }
 
-  #class(node: ts.ClassLikeDeclaration): HeapObject {
+  #class(node: ts.ClassLikeDeclaration): AbstractObject {
     const { heap } = this;
     const members = node.members.filter((member) => !isErased(member));
     const namesOf = (areStatic: boolean): ReadonlySet<string> => {
       const parameters = areStatic
         ? []
-        : members.filter(ts.isConstructorDeclaration).flatMap((one) => [...one.parameters]);
+        : members.filter(ts.isConstructorDeclaration).flatMap((member) => [...member.parameters]);
       const fields = parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, parameter.parent));
       const all = [...members.filter((member) => isStatic(member) === areStatic), ...fields];
       return new Set([
@@ -480,10 +512,10 @@ export class PointsTo {
               operands: [],
             });
         }
-    if (this.isCalled(node)) {
+    if (this.#isCalled(node)) {
       const self = heap.construct([made], { node, self: [], operands: [] });
       heap.call(
-        heap.elements([prototype], node).filter((one) => one !== made),
+        heap.elements([prototype], node).filter((value) => value !== made),
         { node, self, operands: [] },
       );
     }

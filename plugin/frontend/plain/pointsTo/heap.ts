@@ -15,18 +15,18 @@ export type Phase = "load" | "construct" | "call" | "pure" | "outside";
  */
 export type Kind = "object" | "function" | "builtin" | "data" | "handle" | "sink" | "library" | "foreign";
 
-export interface HeapObject {
+export interface AbstractObject {
   readonly kind: Kind;
   readonly node: ts.Node;
   readonly phase: Phase;
-  readonly cells: Map<string, Cell>;
+  readonly cells: Map<string, PointsToSet>;
   /** The frames that have enumerated the cells. */
   readonly readers: Set<Frame>;
   readonly name?: string;
   /** Present on a function or a class of the project, whose code is `node`. */
   readonly scope?: Frame;
   /** Present on a function that has a model. */
-  readonly model?: (call: Call) => Values;
+  readonly model?: (call: AbstractCall) => Values;
   /** Present on a namespace. Its argument is undefined for a computed name. */
   readonly member?: (name: string | undefined, at: ts.Node) => Values;
   /** The members of a class, which hide those of its base. */
@@ -34,9 +34,9 @@ export interface HeapObject {
 }
 
 /** Primitives are left out. */
-export type Values = readonly HeapObject[];
+export type Values = readonly AbstractObject[];
 
-export interface Call {
+export interface AbstractCall {
   readonly node: ts.Node;
   readonly self: Values;
   readonly operands: readonly Values[];
@@ -44,8 +44,8 @@ export interface Call {
   readonly spread?: Values;
 }
 
-export interface Cell {
-  readonly values: Set<HeapObject>;
+export interface PointsToSet {
+  readonly values: Set<AbstractObject>;
   readonly readers: Set<Frame>;
 }
 
@@ -55,8 +55,8 @@ export interface Frame {
   readonly phase: Phase;
   readonly parent: Frame | undefined;
   /** The variables by declaration, the arguments by position, and `this`, `spread` and `result`. */
-  readonly cells: Map<ts.Node | number | string, Cell>;
-  readonly objects: Map<ts.Node, Map<string, HeapObject>>;
+  readonly cells: Map<ts.Node | number | string, PointsToSet>;
+  readonly objects: Map<ts.Node, Map<string, AbstractObject>>;
   readonly children: Map<ts.Node, Map<string, Frame>>;
 }
 
@@ -69,13 +69,13 @@ export interface Frame {
 export type EffectKind =
   "write" | "assign" | "name" | "capture" | "send" | "sink" | "defer" | "foreign" | "draw" | "clock" | "throw" | "test";
 
-export interface Effect {
+export interface SideEffect {
   readonly kind: EffectKind;
   readonly phase: Phase;
   readonly node: ts.Node;
   readonly name: string | undefined;
   readonly variable: ts.Node | undefined;
-  readonly objects: Set<HeapObject>;
+  readonly objects: Set<AbstractObject>;
 }
 
 /** The cell for the elements of a collection, and for the properties with computed names. */
@@ -85,12 +85,19 @@ export const KEYS = " keys";
 export const PROTOTYPE = " prototype";
 export const HIDDEN = " ";
 
-export function union(...lists: readonly Values[]): Values {
-  const filled = lists.filter(({ length }) => length > 0);
-  return filled.length > 1 ? [...new Set(filled.flat())] : (filled[0] ?? []);
+export function isBeforeCalls(phase: Phase): boolean {
+  return phase === "load" || phase === "construct";
 }
 
-export function cellOf<Key>(owner: { readonly cells: Map<Key, Cell> }, key: Key): Cell {
+export function union(...lists: readonly Values[]): Values {
+  const filled = lists.filter(({ length }) => length > 0);
+  if (filled.length < 2) return filled[0] ?? [];
+  const all = new Set<AbstractObject>();
+  for (const list of filled) for (const value of list) all.add(value);
+  return [...all];
+}
+
+export function cellOf<Key>(owner: { readonly cells: Map<Key, PointsToSet> }, key: Key): PointsToSet {
   return cached(owner.cells, key, () => ({ values: new Set(), readers: new Set() }));
 }
 
@@ -100,9 +107,9 @@ export function createFrame(node: ts.Node, phase: Phase, parent: Frame | undefin
 
 /** Lists the objects that some objects hold at any depth, and those objects. Prototypes and closures are not entered. */
 export function reachableFrom(
-  roots: Iterable<HeapObject>,
-  isEntered: (object: HeapObject) => boolean = () => true,
-): ReadonlySet<HeapObject> {
+  roots: Iterable<AbstractObject>,
+  isEntered: (object: AbstractObject) => boolean = () => true,
+): ReadonlySet<AbstractObject> {
   const found = new Set(roots);
   for (const object of found)
     for (const [name, { values }] of object.cells)
@@ -110,53 +117,77 @@ export function reachableFrom(
   return found;
 }
 
-export class Heap {
+/** Ends an analysis that has done too much work. */
+export class TooLarge extends Error {}
+
+/** The number of values that the analysis may move, which takes a few seconds. */
+const MOST_WORK = 6_000_000;
+
+export class PointsToGraph {
   /** The frames that are new, or that have read a cell which has grown since. */
   readonly pending = new Set<Frame>();
-  readonly effects = new Map<ts.Node, Effect[]>();
+  readonly effects = new Map<ts.Node, SideEffect[]>();
   /** For calls of the service, the code that each node may run and the values that each expression may have. */
   readonly callees = new Map<ts.Node, Set<ts.Node>>();
-  readonly values = new Map<ts.Node, Set<HeapObject>>();
+  readonly values = new Map<ts.Node, Set<AbstractObject>>();
+
+  /** The frames that have no source, such as the runtime's calls of the service. */
+  readonly tasks = new Map<Frame, () => void>();
+  #work = 0;
 
   constructor(public frame: Frame) {}
 
-  get(cell: Cell): Values {
+  addTask(frame: Frame, task: () => void): void {
+    this.tasks.set(frame, task);
+    this.pending.add(frame);
+  }
+
+  /** @throws TooLarge */
+  spend(work: number): void {
+    this.#work += work;
+    if (this.#work > MOST_WORK) throw new TooLarge();
+  }
+
+  get(cell: PointsToSet): Values {
     cell.readers.add(this.frame);
+    this.spend(1 + cell.values.size);
     return [...cell.values];
   }
 
-  add(cell: Cell, values: Values): boolean {
+  add(cell: PointsToSet, values: Values): boolean {
     const { size } = cell.values;
+    this.spend(values.length);
     for (const value of values) cell.values.add(value);
     if (cell.values.size === size) return false;
     for (const reader of cell.readers) this.pending.add(reader);
     return true;
   }
 
-  load(object: HeapObject, name: string): Values {
+  load(object: AbstractObject, name: string): Values {
     return this.get(cellOf(object, name));
   }
 
-  store(object: HeapObject, name: string, values: Values): void {
+  store(object: AbstractObject, name: string, values: Values): void {
     if (values.length > 0 && this.add(cellOf(object, name), values))
       for (const reader of object.readers) this.pending.add(reader);
   }
 
   /** Lists the own properties and elements of an object. */
-  entries(object: HeapObject): readonly (readonly [name: string, values: Values])[] {
+  entries(object: AbstractObject): readonly (readonly [name: string, values: Values])[] {
     object.readers.add(this.frame);
+    for (const { values } of object.cells.values()) this.spend(1 + values.size);
     return [...object.cells].flatMap(([name, { values }]) => (name.startsWith(HIDDEN) ? [] : [[name, [...values]]]));
   }
 
   /** @param tag Tells apart the objects that one node makes. */
-  allocate(kind: Kind, node: ts.Node, details: Partial<HeapObject> = {}, tag = details.name ?? ""): HeapObject {
+  allocate(kind: Kind, node: ts.Node, details: Partial<AbstractObject> = {}, tag = details.name ?? ""): AbstractObject {
     const { objects, phase } = this.frame;
-    const ofNode = cached(objects, node, () => new Map<string, HeapObject>());
+    const ofNode = cached(objects, node, () => new Map<string, AbstractObject>());
     return cached(ofNode, kind + tag, () => ({ kind, node, phase, cells: new Map(), readers: new Set(), ...details }));
   }
 
   /** Allocates a collection of the language. */
-  collect(node: ts.Node, name: string, elements: Values, tag = name): HeapObject {
+  collect(node: ts.Node, name: string, elements: Values, tag = name): AbstractObject {
     const collection = this.allocate("builtin", node, { name }, tag);
     this.store(collection, ELEMENTS, elements);
     return collection;
@@ -165,7 +196,7 @@ export class Heap {
   record(kind: EffectKind, node: ts.Node, objects: Values = [], name?: string, variable?: ts.Node): void {
     const { phase } = this.frame;
     const known = cached(this.effects, node, () => []);
-    let effect = known.find((one) => one.kind === kind && one.phase === phase && one.name === name);
+    let effect = known.find((other) => other.kind === kind && other.phase === phase && other.name === name);
     if (effect === undefined) known.push((effect = { kind, phase, node, name, variable, objects: new Set() }));
     for (const object of objects) effect.objects.add(object);
   }

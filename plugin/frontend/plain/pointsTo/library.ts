@@ -3,10 +3,10 @@ import { ts } from "ts-morph";
 import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
 import { cached } from "../../../model/lookUp.ts";
 import { isScalar, membersOf } from "../../types/typeKinds.ts";
-import { ELEMENTS, KEYS, PROTOTYPE, union, type Call, type HeapObject, type Values } from "./heap.ts";
+import { ELEMENTS, KEYS, PROTOTYPE, union, type AbstractCall, type AbstractObject, type Values } from "./heap.ts";
 import { GETTER, type Operations } from "./operations.ts";
 
-type Model = (heap: Operations, call: Call, name: string) => Values;
+type Model = (heap: Operations, call: AbstractCall, name: string) => Values;
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
@@ -46,11 +46,11 @@ const VIEWS = new Set(["Buffer.from", "DataView", ...TYPED_ARRAYS]);
 
 export const RANDOM_UUID = "crypto:.randomUUID";
 
-export function operand({ operands, spread = [] }: Call, index: number): Values {
+export function operand({ operands, spread = [] }: AbstractCall, index: number): Values {
   return union(operands[index] ?? [], spread);
 }
 
-export function operandsFrom({ operands, spread = [] }: Call, index: number): Values {
+export function operandsFrom({ operands, spread = [] }: AbstractCall, index: number): Values {
   return union(...operands.slice(index), spread);
 }
 
@@ -62,7 +62,7 @@ export function deeply(heap: Operations, values: Values, node: ts.Node): Values 
   return [...found];
 }
 
-function compute(heap: Operations, call: Call, name: string): Values {
+function compute(heap: Operations, call: AbstractCall, name: string): Values {
   const { node } = call;
   const given = operandsFrom(call, 0);
   const result = heap.allocate("data", node, { name });
@@ -151,7 +151,7 @@ export function promiseOf(heap: Operations, node: ts.Node, values: Values): Valu
 function resolvers(heap: Operations, node: ts.Node): { resolve: Values; reject: Values; promise: Values } {
   const box = heap.collect(node, "Promise", [], "resolved");
   const settle = (name: string, keep: (values: Values) => void): Values => {
-    const model = (call: Call): Values => {
+    const model = (call: AbstractCall): Values => {
       heap.record("write", call.node, [box]);
       keep(operand(call, 0));
       return [];
@@ -251,7 +251,7 @@ const MODELS: { readonly [names: string]: Model } = {
   "riven:.sink": (heap, { node }) => [heap.allocate("sink", node, { name: "sink" })],
   "@nestjs/common:.Logger": (heap, { node }) => [heap.allocate("sink", node, { name: "Logger" })],
   "riven:.pure riven:.injective": (heap, call) => {
-    const wrapper: HeapObject = heap.allocate("function", call.node, {
+    const wrapper: AbstractObject = heap.allocate("function", call.node, {
       name: "pure",
       model: (inner) => {
         const results = heap.call(heap.load(wrapper, KEYS), inner, "pure");
@@ -282,7 +282,7 @@ function modelOf(name: string): Model | undefined {
 const LONGEST_NAME = 5;
 
 export class Library {
-  readonly #objects = new Map<string, HeapObject>();
+  readonly #objects = new Map<string, AbstractObject>();
 
   constructor(private readonly heap: Operations) {}
 
@@ -294,13 +294,13 @@ export class Library {
     return [object];
   }
 
-  #create(name: string, node: ts.Node): HeapObject {
+  #create(name: string, node: ts.Node): AbstractObject {
     const base = { node, phase: "load", cells: new Map(), readers: new Set<never>() } as const;
     const model = modelOf(name);
     const isNest = name === "@nestjs/common:";
     if (model === undefined && !NAMESPACES.has(name) && !isNest)
       return { ...base, kind: "foreign", name: name.includes(":") ? name.slice(0, name.indexOf(":")) : name };
-    const self: HeapObject = {
+    const self: AbstractObject = {
       ...base,
       kind: "library",
       name,

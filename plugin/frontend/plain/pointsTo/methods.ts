@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import { isOfStandardLibrary } from "../../syntax/isOfStandardLibrary.ts";
 import { unwrapped } from "../../syntax/references.ts";
-import { ELEMENTS, HIDDEN, KEYS, union, type Call, type HeapObject, type Values } from "./heap.ts";
+import { ELEMENTS, HIDDEN, KEYS, union, type AbstractCall, type AbstractObject, type Values } from "./heap.ts";
 import { deeply, operand, operandsFrom, promiseOf } from "./library.ts";
 import type { Operations } from "./operations.ts";
 
@@ -12,7 +12,8 @@ const oneOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const OBSERVERS = new Set([
   ...[String, Number, BigInt, Object].flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype)),
   ...oneOf(`has join some every findIndex findLastIndex forEach isSubsetOf isSupersetOf isDisjointFrom equals compare
-    format formatToParts select segment resolvedOptions encode hasRef listenerCount eventNames export throwIfAborted`),
+    format formatToParts select segment resolvedOptions encode hasRef listenerCount eventNames export throwIfAborted
+    reduce reduceRight subarray test exec copy encodeInto`),
 ]);
 const OBSERVER_PATTERN = /^(?:get(?!OrInsert)[A-Z]|read[A-Z]|to[A-Z])/;
 const SELECTORS = oneOf("get at find findLast pop shift getOrInsert getOrInsertComputed");
@@ -35,10 +36,10 @@ export const STICKY = "RegExp with state";
 export const SERVICE = `${HIDDEN}service`;
 
 /** @param name Undefined if it is computed. */
-export function callMethod(heap: Operations, name: string | undefined, callee: ts.Node, call: Call): Values {
+export function callMethod(heap: Operations, name: string | undefined, callee: ts.Node, call: AbstractCall): Values {
   const { node } = call;
   const results: Values[] = [];
-  const builtins: HeapObject[] = [];
+  const builtins: AbstractObject[] = [];
   for (const receiver of call.self) {
     const own = { ...call, self: [receiver] };
     const isFunction = receiver.kind === "function" || receiver.kind === "library";
@@ -78,14 +79,14 @@ function originOf(checker: ts.TypeChecker, callee: ts.Node): "language" | "node"
   return /\/lib\.(?:es|decorators)[\w.]*\.d\.ts$|\/buffer(?:\.buffer)?\.d\.ts$/.test(fileName) ? "language" : "node";
 }
 
-function callIndirectly(heap: Operations, target: HeapObject, name: string, call: Call): Values {
+function callIndirectly(heap: Operations, target: AbstractObject, name: string, call: AbstractCall): Values {
   const { node } = call;
   const self = operand(call, 0);
   if (name === "call") return heap.call([target], { ...call, self, operands: call.operands.slice(1) });
   if (name === "apply")
     return heap.call([target], { node, self, operands: [], spread: heap.iterate(operand(call, 1), node) });
   const count = call.operands.length - 1;
-  const bound: HeapObject = heap.allocate("function", node, {
+  const bound: AbstractObject = heap.allocate("function", node, {
     name: "bound",
     model: (inner) => {
       const leading = Array.from({ length: count }, (_, index) => heap.load(bound, HIDDEN + String(index + 1)));
@@ -100,7 +101,7 @@ function callIndirectly(heap: Operations, target: HeapObject, name: string, call
   return [bound];
 }
 
-export function callBuiltin(heap: Operations, name: string, callee: ts.Node, call: Call): Values {
+export function callBuiltin(heap: Operations, name: string, callee: ts.Node, call: AbstractCall): Values {
   const { node, self } = call;
   if (name === "emit") return emit(heap, call);
   if (LISTENING.has(name)) {
@@ -113,31 +114,34 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
   const given = operandsFrom(call, 0);
   const data = heap.allocate("data", node, { name: "result" });
   const elements = union(
-    ...self.map((one) => (one.kind === "object" ? heap.load(one, ELEMENTS) : heap.elements([one], node))),
+    ...self.map((value) => (value.kind === "object" ? heap.load(value, ELEMENTS) : heap.elements([value], node))),
   );
-  const keys = union(...self.map((one) => (heap.builtinClassOf(one) === "Map" ? heap.load(one, KEYS) : elements)));
+  const keys = union(
+    ...self.map((value) => (heap.builtinClassOf(value) === "Map" ? heap.load(value, KEYS) : elements)),
+  );
   const isReducing = name === "reduce" || name === "reduceRight";
   const returned = STORING.has(name) ? [] : callBack(heap, name, call, elements, keys);
-  const iterators = self.filter((one) => one.name === "Iterator");
+  const iterators = self.filter((value) => value.name === "Iterator");
 
-  const isObserver = OBSERVERS.has(name) || OBSERVER_PATTERN.test(name) || isReducing || name === "subarray";
+  const isObserver = OBSERVERS.has(name) || OBSERVER_PATTERN.test(name);
   const isMatching = name === "test" || name === "exec";
-  const isReading = (isObserver || isMatching || SELECTORS.has(name) || COPIERS.has(name)) && !CHANGING.has(name);
-  const isStateless = (name === "decode" && call.operands.length < 2) || name === "copy" || name === "encodeInto";
+  const isExtracting = SELECTORS.has(name) || COPIERS.has(name);
+  const isReading = !CHANGING.has(name) && (isObserver || isExtracting);
+  const isStateless = name === "decode" && call.operands.length < 2;
   if (isReading || isStateless) {
-    const matchers = isMatching ? self.filter((one) => one.name === STICKY || mayBeSticky(one)) : [];
-    const targets = name === "copy" ? operand(call, 0) : name === "encodeInto" ? operand(call, 1) : [];
+    const matchers = isMatching ? self.filter((value) => value.name === STICKY || mayBeSticky(value)) : [];
+    const targets = name === "copy" || name === "encodeInto" ? operand(call, name === "copy" ? 0 : 1) : [];
     const changed = union(iterators, matchers, targets);
     if (changed.length > 0) heap.record("write", node, changed, ELEMENTS);
   } else {
     heap.record("write", node, self, ELEMENTS);
     const isKeyed = name === "set" || name.startsWith("getOrInsert");
-    const isRemoving = name === "delete" || name === "sort" || name === "off" || name.startsWith("remove");
-    const stored = name === "getOrInsertComputed" ? returned : isRemoving ? [] : operandsFrom(call, isKeyed ? 1 : 0);
-    for (const one of self) {
+    const kept = /^(?:delete|sort|off|remove.*)$/.test(name) ? [] : operandsFrom(call, isKeyed ? 1 : 0);
+    const stored = name === "getOrInsertComputed" ? returned : kept;
+    for (const value of self) {
       // An element may move to any index.
-      heap.store(one, ELEMENTS, one.name === "Array" ? union(stored, heap.elements([one], node)) : stored);
-      if (isKeyed) heap.store(one, KEYS, operand(call, 0));
+      heap.store(value, ELEMENTS, value.name === "Array" ? union(stored, heap.elements([value], node)) : stored);
+      if (isKeyed) heap.store(value, KEYS, operand(call, 0));
     }
   }
 
@@ -169,33 +173,30 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
   return declaration?.getSourceFile().fileName.includes("/@types/node/") === true ? union([copy], self) : [copy];
 }
 
-function mayBeList({ kind }: HeapObject): boolean {
+function mayBeList({ kind }: AbstractObject): boolean {
   return kind === "builtin" || kind === "data";
 }
 
 /** Tests for `new RegExp(source, flags)`, unless the flags are written out and need no `lastIndex`. */
-function mayBeSticky({ name, node }: HeapObject): boolean {
+function mayBeSticky({ name, node }: AbstractObject): boolean {
   if (name !== "RegExp" || !(ts.isNewExpression(node) || ts.isCallExpression(node))) return false;
   const flags = node.arguments?.[1] && unwrapped(node.arguments[1]);
   return flags !== undefined && (!ts.isStringLiteralLike(flags) || /[gy]/.test(flags.text));
 }
 
 /** Calls the callbacks of a method, and returns their results. */
-function callBack(heap: Operations, name: string, call: Call, elements: Values, keys: Values): Values {
+function callBack(heap: Operations, name: string, call: AbstractCall, elements: Values, keys: Values): Values {
   const { node, self } = call;
   const isSecond = name === "getOrInsertComputed" || name.startsWith("replace");
-  const isCallable = ({ kind }: HeapObject): boolean => kind === "function" || kind === "library" || kind === "handle";
-  const [first, argument] = [
-    operand(call, isSecond ? 1 : 0),
-    ts.isCallExpression(node) && node.arguments[isSecond ? 1 : 0],
-  ];
+  const isCallable = ({ kind }: AbstractObject): boolean =>
+    kind === "function" || kind === "library" || kind === "handle";
+  const argument = ts.isCallExpression(node) ? node.arguments[isSecond ? 1 : 0] : undefined;
   // A foreign value may be a constant string, so its type decides.
-  const isForeignFunction = ({ kind }: HeapObject): boolean =>
-    kind === "foreign" &&
-    (argument === false ||
-      argument === undefined ||
-      heap.checker.getTypeAtLocation(argument).getCallSignatures().length > 0);
-  const callbacks = first.filter((value) => isCallable(value) || isForeignFunction(value));
+  const mayBeFunction = (): boolean =>
+    argument === undefined || heap.checker.getTypeAtLocation(argument).getCallSignatures().length > 0;
+  const callbacks = operand(call, isSecond ? 1 : 0).filter(
+    (value) => isCallable(value) || (value.kind === "foreign" && mayBeFunction()),
+  );
   if (callbacks.length === 0) return [];
   if (name === "reduce" || name === "reduceRight") {
     const total = heap.collect(node, "Array", call.operands.length < 2 ? elements : operand(call, 1), "total");
@@ -211,7 +212,7 @@ function callBack(heap: Operations, name: string, call: Call, elements: Values, 
   return heap.call(callbacks, { node, self: isSecond ? [] : operand(call, 1), operands });
 }
 
-function emit(heap: Operations, call: Call): Values {
+function emit(heap: Operations, call: AbstractCall): Values {
   for (const emitter of call.self) {
     if (emitter.cells.has(SERVICE)) heap.record("send", call.node, [emitter]);
     else heap.call(heap.load(emitter, LISTENERS), { ...call, self: [emitter], operands: call.operands.slice(1) });

@@ -2,8 +2,8 @@
 import { ts } from "ts-morph";
 import { cached } from "../../../model/lookUp.ts";
 import { baseOf, hasModifier, isStatic } from "../../desugar/nodes.ts";
-import { cellOf, createFrame, ELEMENTS, Heap, HIDDEN, KEYS, PROTOTYPE, union } from "./heap.ts";
-import type { Call, Frame, HeapObject, Phase, Values } from "./heap.ts";
+import { cellOf, createFrame, ELEMENTS, PointsToGraph, HIDDEN, isBeforeCalls, KEYS, PROTOTYPE, union } from "./heap.ts";
+import type { AbstractCall, Frame, AbstractObject, Phase, Values } from "./heap.ts";
 
 export const GETTER = `${HIDDEN}get `;
 export const SETTER = `${HIDDEN}set `;
@@ -16,10 +16,15 @@ export const IMPLICIT = `${HIDDEN}implicit`;
 const REDEFINED = `${HIDDEN}redefined`;
 const REDEFINING = /^(?:Object\.definePropert|Reflect\.(?:defineProperty|set))/;
 
+const LATER: { readonly [phase in Phase]?: Phase } = { load: "outside", construct: "call" };
+
+export const ANY_PACKAGE = "a package";
+
 /** A function of at most this many characters gets a frame for each call site, so that `clone(x)` mixes nothing. */
 const SMALL_FUNCTION = 240;
+const MOST_CONTEXTS = 32;
 
-export class Operations extends Heap {
+export class Operations extends PointsToGraph {
   readonly #root = this.frame;
 
   constructor(
@@ -39,7 +44,7 @@ export class Operations extends Heap {
     return union(...objects.map((object) => this.#read(object, name, at)));
   }
 
-  #read(object: HeapObject, name: string | undefined, node: ts.Node): Values {
+  #read(object: AbstractObject, name: string | undefined, node: ts.Node): Values {
     if (object.member !== undefined) return object.member(name, node);
     const found: Values[] = object.kind === "object" || object.kind === "function" ? [] : [[object]];
     if (object.kind === "builtin") {
@@ -60,7 +65,7 @@ export class Operations extends Heap {
   }
 
   /** Lists an object and its prototypes, up to those that declare a name. */
-  chainOf(object: HeapObject, name: string | undefined): Values {
+  chainOf(object: AbstractObject, name: string | undefined): Values {
     const chain = new Set([object]);
     for (const holder of chain)
       if (name === undefined || holder.declared?.has(name) !== true)
@@ -80,18 +85,18 @@ export class Operations extends Heap {
 
   /** Lists the own values of objects, or the elements of collections. */
   elements(objects: Values, node: ts.Node): Values {
-    const ofObject = (object: HeapObject): Values => {
+    const ofObject = (object: AbstractObject): Values => {
       if (object.kind !== "object") return this.#read(object, undefined, node);
       return union(this.callGetters(object, node), ...this.entries(object).map(([, values]) => values));
     };
     return union(...objects.map(ofObject));
   }
 
-  callGetters(object: HeapObject, node: ts.Node): Values {
+  callGetters(object: AbstractObject, node: ts.Node): Values {
     return this.call(this.load(object, GETTER), { node, self: [object], operands: [] });
   }
 
-  pair(node: ts.Node, keys: Values, values: Values): HeapObject {
+  pair(node: ts.Node, keys: Values, values: Values): AbstractObject {
     const pair = this.collect(node, "Array", [], "pair");
     this.store(pair, "0", keys);
     this.store(pair, "1", values);
@@ -99,13 +104,13 @@ export class Operations extends Heap {
   }
 
   /** Returns the class of the library of which an object is an instance, if any. */
-  builtinClassOf(object: HeapObject, member?: string): string | undefined {
+  builtinClassOf(object: AbstractObject, member?: string): string | undefined {
     if (object.kind !== "object") return object.kind === "builtin" ? object.name : undefined;
     return this.chainOf(object, member).find(({ kind }) => kind === "library")?.name;
   }
 
   iterate(objects: Values, node: ts.Node): Values {
-    const ofObject = (object: HeapObject): Values => {
+    const ofObject = (object: AbstractObject): Values => {
       const builtin = this.builtinClassOf(object);
       if (builtin === "Iterator") this.record("write", node, [object]);
       const elements = object.kind === "object" ? this.load(object, ELEMENTS) : this.elements([object], node);
@@ -120,11 +125,11 @@ export class Operations extends Heap {
     return union(...objects.map(ofObject));
   }
 
-  call(callees: Values, call: Call, phase = this.frame.phase): Values {
+  call(callees: Values, call: AbstractCall, phase = this.frame.phase): Values {
     return union(...callees.map((callee) => this.#call(callee, call, phase)));
   }
 
-  #call(callee: HeapObject, call: Call, phase: Phase): Values {
+  #call(callee: AbstractObject, call: AbstractCall, phase: Phase): Values {
     const { node } = call;
     if (callee.model !== undefined) return this.#applyModel(callee, callee.model, call, phase);
     if (callee.scope !== undefined) {
@@ -138,9 +143,9 @@ export class Operations extends Heap {
   }
 
   /** The models that are being applied. One may be its own argument, as after `f = f.bind(this)`. */
-  readonly #applying = new Set<HeapObject>();
+  readonly #applying = new Set<AbstractObject>();
 
-  #applyModel(callee: HeapObject, model: (call: Call) => Values, call: Call, phase: Phase): Values {
+  #applyModel(callee: AbstractObject, model: (call: AbstractCall) => Values, call: AbstractCall, phase: Phase): Values {
     if (this.#applying.has(callee)) return [];
     const { frame } = this;
     this.#applying.add(callee);
@@ -168,15 +173,18 @@ export class Operations extends Heap {
   }
 
   /** Runs a function, an initializer or a static block. */
-  invoke(code: ts.Node, scope: Frame, call: Call, phase = this.frame.phase): Values {
+  invoke(code: ts.Node, scope: Frame, call: AbstractCall, phase = this.frame.phase): Values {
     const isAsync = hasModifier(code, ts.SyntaxKind.AsyncKeyword);
-    if (isAsync && (phase === "load" || phase === "construct")) {
+    if (isAsync && isBeforeCalls(phase)) {
       const later = this.allocate("function", code, { scope }, "later");
       return this.defer([later], call);
     }
-    const isSmall = code.end - code.getStart() <= SMALL_FUNCTION && scope.parent === undefined;
-    const context = isSmall ? `${phase} ${String(call.node.pos)} ${String(call.node.end)}` : phase;
+    const isMethod = ts.isClassElement(code) && !isStatic(code) && !ts.isConstructorDeclaration(code);
+    const isSmall = scope.parent === undefined && !isMethod && code.end - code.getStart() <= SMALL_FUNCTION;
     const frames = cached(scope.children, code, () => new Map<string, Frame>());
+    const site = `${phase} ${String(call.node.pos)} ${String(call.node.end)}`;
+    const context = isSmall && (frames.has(site) || frames.size < MOST_CONTEXTS) ? site : phase;
+    this.spend(5);
     const frame = cached(frames, context, () => {
       const created = createFrame(code, phase, scope);
       this.pending.add(created);
@@ -192,15 +200,15 @@ export class Operations extends Heap {
   }
 
   /** Calls functions after the present code has returned. A timer of the constructor then counts as a call. */
-  defer(callbacks: Values, call: Call): Values {
+  defer(callbacks: Values, call: AbstractCall): Values {
     const { phase } = this.frame;
     const functions = callbacks.filter(({ kind }) => kind !== "data" && kind !== "object" && kind !== "builtin");
     this.record("defer", call.node, functions);
-    return this.call(functions, call, phase === "load" ? "outside" : phase === "construct" ? "call" : phase);
+    return this.call(functions, call, LATER[phase] ?? phase);
   }
 
-  construct(classes: Values, call: Call): Values {
-    const ofClass = (made: HeapObject): Values => {
+  construct(classes: Values, call: AbstractCall): Values {
+    const ofClass = (made: AbstractObject): Values => {
       if (made.scope === undefined) return this.call([made], call);
       const instance = this.instantiate(made, call.node);
       return union([instance], this.call([made], { ...call, self: [instance] }));
@@ -208,7 +216,7 @@ export class Operations extends Heap {
     return union(...classes.map(ofClass));
   }
 
-  instantiate(made: HeapObject, node: ts.Node): HeapObject {
+  instantiate(made: AbstractObject, node: ts.Node): AbstractObject {
     const instance = this.allocate("object", node, {}, `of ${String(made.node.pos)}`);
     this.store(instance, PROTOTYPE, this.load(made, "prototype"));
     this.callImplicit(instance);
@@ -216,14 +224,14 @@ export class Operations extends Heap {
   }
 
   /** Any call may convert an object or take its JSON, so its methods for that count as called by all. */
-  callImplicit(object: HeapObject): void {
+  callImplicit(object: AbstractObject): void {
     const methods = this.chainOf(object, undefined).flatMap((holder) => this.load(holder, IMPLICIT));
     const { phase } = this.frame;
     const call = { node: this.#root.node, self: [object], operands: [] };
-    this.call(methods, call, phase === "load" || phase === "construct" ? "call" : phase);
+    this.call(methods, call, isBeforeCalls(phase) ? "call" : phase);
   }
 
-  #initialise(made: HeapObject, code: ts.ClassLikeDeclaration, call: Call, phase: Phase): Values {
+  #initialise(made: AbstractObject, code: ts.ClassLikeDeclaration, call: AbstractCall, phase: Phase): Values {
     const scope = made.scope ?? this.frame;
     for (const member of code.members)
       if (ts.isPropertyDeclaration(member) && member.initializer !== undefined && !isStatic(member))
@@ -240,7 +248,7 @@ export class Operations extends Heap {
   }
 
   /** Runs the constructor of a base class. What that of the library would have stored goes into the instance. */
-  callBase(made: HeapObject, call: Call): void {
+  callBase(made: AbstractObject, call: AbstractCall): void {
     for (const base of this.load(made, PROTOTYPE)) {
       const results = this.call([base], call);
       if (base.kind === "foreign") this.escape(call.self, call.node);
@@ -253,27 +261,58 @@ export class Operations extends Heap {
     }
   }
 
-  callForeign(name: string, { node, operands, spread = [] }: Call): Values {
+  callForeign(name: string, { node, operands, spread = [] }: AbstractCall): Values {
     this.record("foreign", node, [], name);
     if (REDEFINING.test(name)) for (const target of operands[0] ?? spread) this.store(target, REDEFINED, [target]);
     this.escape(union(...operands, spread), node);
     return [this.allocate("foreign", node, { name })];
   }
 
+  readonly #escaped = new Map<AbstractObject, Set<Phase>>();
+
   /** Hands values to code that is not read, which may call any function or method that it can reach. */
   escape(values: Values, node: ts.Node): void {
-    const reached = new Set(values);
-    const unknown = [this.allocate("foreign", node, { name: "a package" }, "argument")];
-    for (const object of reached) {
-      if (object.kind === "foreign" || object.member !== undefined) continue;
-      const own = this.entries(object).flatMap(([name, held]) => (name === "prototype" ? [] : held));
-      const prototypes = object.kind === "object" ? this.chainOf(object, undefined).slice(1) : [];
-      const methods = prototypes.flatMap((prototype) => this.entries(prototype).flatMap(([, held]) => held));
-      const code = [object, ...methods].filter((one) => one.kind === "function" && !ts.isClassLike(one.node));
-      const results = code.length > 0 ? this.defer(code, { node, self: [object], operands: [], spread: unknown }) : [];
-      for (const next of [...own, ...results]) reached.add(next);
+    const { phase } = this.frame;
+    const functions = values.filter(isPlainFunction);
+    const results =
+      functions.length === 0
+        ? []
+        : this.defer(functions, { node, self: [], operands: [], spread: this.#unknown(node) });
+    for (const object of union(values, results)) {
+      const phases = cached(this.#escaped, object, () => new Set());
+      if (phases.has(phase) || object.kind === "foreign" || object.member !== undefined) continue;
+      phases.add(phase);
+      this.addTask(createFrame(node, phase, this.frame), () => {
+        const held = this.chainOf(object, undefined)
+          .filter((holder) => holder === object || object.kind === "object")
+          .flatMap((holder) => this.entries(holder))
+          .flatMap(([name, parts]) => (name === "prototype" || name === "constructor" ? [] : parts));
+        const methods = held.filter(isPlainFunction);
+        const returned =
+          methods.length === 0
+            ? []
+            : this.defer(methods, { node, self: [object], operands: [], spread: this.#unknown(node) });
+        this.escape(
+          union(
+            held.filter((part) => !isPlainFunction(part)),
+            returned,
+          ),
+          node,
+        );
+      });
     }
   }
+
+  readonly #unknowns = new Map<Phase, AbstractObject>();
+
+  /** Returns the one object for all that foreign code passes to callbacks in this phase. */
+  #unknown(node: ts.Node): Values {
+    return [cached(this.#unknowns, this.frame.phase, () => this.allocate("foreign", node, { name: ANY_PACKAGE }))];
+  }
+}
+
+function isPlainFunction({ kind, node }: AbstractObject): boolean {
+  return kind === "function" && !ts.isClassLike(node);
 }
 
 /** The cell that is filled if a class or one of its members has a decorator that may replace it. */

@@ -15,10 +15,7 @@ type Meaning = ts.Node | string | undefined;
 /** Returns the function, the static block or the module whose frame holds a variable. */
 export function ownerOf(declaration: ts.Node): ts.Node {
   const isOwner = (node: ts.Node): boolean =>
-    ts.isFunctionLike(node) ||
-    ts.isSourceFile(node) ||
-    ts.isClassStaticBlockDeclaration(node) ||
-    ts.isPropertyDeclaration(node);
+    ts.isFunctionLike(node) || ts.isSourceFile(node) || ts.isClassElement(node);
   return ts.findAncestor(declaration.parent, isOwner) ?? declaration;
 }
 
@@ -30,6 +27,7 @@ export class Variables {
   constructor(
     private readonly heap: Operations,
     private readonly program: ts.Program,
+    private readonly isRead: (file: ts.SourceFile) => boolean,
   ) {
     this.#library = new Library(heap);
   }
@@ -54,7 +52,7 @@ export class Variables {
     if (symbol === undefined || (symbol.flags & ts.SymbolFlags.Alias) === 0) {
       const declarations = symbol?.declarations ?? [];
       const declaration =
-        declarations.find((one) => "body" in one && ts.isFunctionLike(one) && one.body !== undefined) ??
+        declarations.find((declared) => ts.isFunctionDeclaration(declared) && declared.body !== undefined) ??
         symbol?.valueDeclaration;
       const isAmbient = (node: ts.Node): boolean => hasModifier(node, ts.SyntaxKind.DeclareKeyword);
       const isOutside = declaration === undefined || declaration.getSourceFile().isDeclarationFile;
@@ -62,7 +60,9 @@ export class Variables {
     }
     const [declaration] = symbol.declarations ?? [];
     const specifier = declaration && specifierAround(declaration);
-    if (declaration === undefined || specifier === undefined || projectFile(this.program, specifier) !== undefined) {
+    const file = specifier && projectFile(this.program, specifier);
+    const isOfProject = file !== undefined && this.isRead(file);
+    if (declaration === undefined || specifier === undefined || isOfProject) {
       const next = this.heap.checker.getImmediateAliasedSymbol(symbol);
       return next === undefined ? `${text}:` : this.#resolveExport(next);
     }

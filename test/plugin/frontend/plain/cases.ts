@@ -134,6 +134,10 @@ export const KEYS: Cases = {
     module: "const randomUUID = (): string => String(Math.random());",
     members: `${COUNTS} @Ask() open(): void { this.counts.set(randomUUID(), 0); }`,
   },
+  "an alias that a closure uses before its declaration": {
+    expected: "RVN302",
+    members: withBody("setTimeout(() => console.log(all.size)); const all = this.counts;"),
+  },
   "a field that is replaced": { expected: "RVN302", members: withBody("(this as any).counts = new Map();") },
   "a field that `set` returns": { expected: "RVN302", members: withBody("this.counts.set(a, 1).set(b, 1);") },
   "a field that is stored in an object": {
@@ -180,6 +184,25 @@ export const SPANNING: Cases = {
     expected: "RVN302",
     module: ROOM,
     members: `${ROOMS} @Ask() total(): number { let sum = 0; for (const room of this.rooms.values()) sum += room.moves; return sum; }`,
+  },
+  "a sum over instances of an exported class": {
+    expected: "id, (gather rooms entries)",
+    module: `export ${ROOM}`,
+    members: `${ROOMS} @Ask() total(): number { return [...this.rooms.values()].reduce((sum, room) => sum + room.moves, 0); }`,
+  },
+  "a list that `forEach` fills": {
+    expected: "id, (concatenate)",
+    members: withBody("const out: string[] = []; this.counts.forEach((n, id) => out.push(id + n)); return out;"),
+  },
+  "a sweep that stores or deletes": {
+    expected: "id, (each)",
+    members: withBody(
+      "for (const [id, n] of this.counts) if (n < 1) this.counts.delete(id); else this.counts.set(id, n - 1);",
+    ),
+  },
+  "a sweep that moves entries to the end": {
+    expected: "RVN302",
+    members: withBody("for (const [id, n] of [...this.counts]) { this.counts.delete(id); this.counts.set(id, n); }"),
   },
   "a sweep, and `clear`": {
     expected: "id, (each), (each)",

@@ -16,7 +16,7 @@ export function proveAll(files: { readonly [path: string]: string }): ReadonlyMa
     if (opened.diagnostics !== undefined) throw new Error(opened.diagnostics[0]?.message);
     const { project } = opened;
     const services = roleDeclarations(project.sources);
-    return new Map(services.map((one) => [one.node.getSourceFile().getBaseName(), provePlain(project, one)]));
+    return new Map(services.map((role) => [role.node.getSourceFile().getBaseName(), provePlain(project, role)]));
   } finally {
     rmSync(root, { recursive: true });
   }

@@ -58,10 +58,10 @@ const ENTITIES = {
 let verdicts: ReadonlyMap<string, PlainVerdict>;
 
 beforeAll(() => {
-  const files = CASES.flatMap((one, index): (readonly [string, string])[] => {
+  const files = CASES.flatMap((sample, index): (readonly [string, string])[] => {
     const name = `case${String(index)}.ts`;
-    const application = one.application?.replaceAll("./self.ts", `./${name}`);
-    return [[name, sourceOf(one)], ...(application === undefined ? [] : [[`use-${name}`, application] as const])];
+    const application = sample.application?.replaceAll("./self.ts", `./${name}`);
+    return [[name, sourceOf(sample)], ...(application === undefined ? [] : [[`use-${name}`, application] as const])];
   });
   const withoutScores = GAME_SERVER["game.ts"]
     .replaceAll(/ {2}@Ask\(\) (?:async load|async save|leaderboard)[^]*?\n {2}\}\n/g, "")
@@ -82,8 +82,8 @@ function diagnosticsOf(file: string): Extract<PlainVerdict, { kind: "refused" }>
 }
 
 describe.each(Object.entries(GROUPS))("the proof of %s", (_group, cases) => {
-  it.each(Object.entries(cases))("judges %s", (_title, one) => {
-    expect(summarise(verdicts.get(`case${String(CASES.indexOf(one))}.ts`))).toBe(one.expected);
+  it.each(Object.entries(cases))("judges %s", (_title, sample) => {
+    expect(summarise(verdicts.get(`case${String(CASES.indexOf(sample))}.ts`))).toBe(sample.expected);
   });
 });
 

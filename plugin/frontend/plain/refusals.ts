@@ -5,7 +5,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
 /** Collects the reasons for a refusal. Each subject, such as a field, gets only its first diagnostic. */
-export class Problems {
+export class Refusals {
   readonly #found = new Map<unknown, Diagnostic>();
 
   constructor(private readonly root: string) {}

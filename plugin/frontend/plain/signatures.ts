@@ -143,7 +143,8 @@ export class ServiceSignatures {
     const { checker } = this.service.open;
     const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
     const { obstacle, classes } = this.copying(type);
-    const handle = obstacle === undefined ? undefined : handleOf(type, checker);
+    // A class whose methods only act, such as a client with a `readonly` address, is no value to copy.
+    const handle = obstacle === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
     if (handle !== undefined) {
       const isOptional = mayBeOmitted || type.getNonNullableType() !== type;
       return { described: { ...named(name, { kind: "number" }, isOptional), handle }, classes: [] };

@@ -3,19 +3,19 @@ import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
-import { isStatic } from "../desugar/nodes.ts";
+import { isAccess, isStatic } from "../desugar/nodes.ts";
 import { importersOf, openModules } from "../settings/applicationModules.ts";
 import { isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import type { ServiceFacts } from "./facts.ts";
-import { PointsTo } from "./pointsTo/evaluate.ts";
-import { cellOf, reachableFrom } from "./pointsTo/heap.ts";
+import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
+import { cellOf, ELEMENTS, reachableFrom, type SideEffect } from "./pointsTo/heap.ts";
 import { exportOf, type TopLevels, type Variable } from "./topLevel.ts";
 
 export interface ApplicationWrite {
   readonly diagnostic: Diagnostic;
-  /** The write names the variable, so it does not rest on an approximation. */
+  /** The write names the variable, and changes a part that calls use. */
   readonly isCertain: boolean;
 }
 
@@ -57,7 +57,9 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
         ? variable === twin
         : kind === "write" && [...written].some((object) => object.phase === "load" && objects.has(object)),
     );
-    const certain = writes.find(({ node }) => scopes.isPathFrom(node, twin));
+    const certain = writes.find(
+      (write) => scopes.isPathFrom(write.node, twin) && (write.kind === "assign" || isSeen(write, facts)),
+    );
     const write = certain ?? writes[0];
     if (write === undefined) return [];
     const diagnostic = createDiagnostic(
@@ -85,4 +87,18 @@ function isExposed({ declaration, name, values }: Variable, facts: ServiceFacts)
     const isOfInstance = member !== undefined && !isStatic(member);
     return !isOfInstance && (values.length > 0 || isAssigned(node));
   });
+}
+
+/** Tests whether a call uses what a write changes. The objects belong to two analyses, and so are matched by their places. */
+function isSeen({ name, objects }: SideEffect, facts: ServiceFacts): boolean {
+  const placeOf = ({ node }: { readonly node: ts.Node }): string =>
+    `${node.getSourceFile().fileName} ${String(node.pos)} ${String(node.end)}`;
+  const places = new Set([...objects].map(placeOf));
+  const readsOther = (node: ts.Node): boolean => {
+    const read = isAccess(node.parent) && node.parent.expression === node ? accessedName(node.parent) : undefined;
+    return ![read, name].includes(undefined) && name !== ELEMENTS && read !== name;
+  };
+  return [...facts.pointsTo.heap.values].some(
+    ([node, values]) => !readsOther(node) && [...values].some((value) => places.has(placeOf(value))),
+  );
 }

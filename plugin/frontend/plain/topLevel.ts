@@ -60,6 +60,13 @@ function isLiteral(written: ts.Expression | undefined): boolean {
   return node !== undefined && (ts.isLiteralExpression(node) || keywords.includes(node.kind));
 }
 
+/** Tests for a node that may skip one of its parts. */
+function isConditional(node: ts.Node): boolean {
+  const lazy = [ts.SyntaxKind.QuestionQuestionToken, ts.SyntaxKind.BarBarToken, ts.SyntaxKind.AmpersandAmpersandToken];
+  if (ts.isBinaryExpression(node)) return lazy.includes(node.operatorToken.kind);
+  return ts.isConditionalExpression(node) || ts.isFunctionLike(node);
+}
+
 export class TopLevels {
   readonly variables: readonly Variable[];
   readonly constants: TopLevel<ModuleExport>[] = [];
@@ -103,7 +110,7 @@ export class TopLevels {
     const { declaration, mentions, values, objects } = variable;
     const holders = this.#holdersIn(variable);
     const base = ts.isClassDeclaration(declaration) ? baseOf(declaration) : undefined;
-    if (base !== undefined && this.#draws(base)) this.opaque.add(variable);
+    if (base !== undefined && this.#drawsIn(base).length > 0) this.opaque.add(variable);
     if (holders.length === 0) return;
     const isWritten = (phase: "call" | "pure"): boolean =>
       facts.effects("write", phase).some((effect) => [...effect.objects].some((object) => objects.has(object))) ||
@@ -132,7 +139,7 @@ export class TopLevels {
     );
     // The threads compare neither code nor what a proxy would answer.
     const isDrawn =
-      (all.some(({ kind }) => kind === "function") && this.#draws(declaration)) ||
+      (all.some(({ kind }) => kind === "function") && this.#drawsIn(declaration).length > 0) ||
       all.some(({ name }) => name === "Proxy");
     const isPrivate = hidesStatics || instances.some(hasPrivateNames);
     const isUncomparable = isPrivate || (all.some(isHiding) && !isData());
@@ -141,8 +148,8 @@ export class TopLevels {
     } else this.#addConstant(variable);
   }
 
-  #draws(code: ts.Node): boolean {
-    return [...this.facts.effects("draw", "load"), ...this.facts.effects("clock", "load")].some(({ node }) =>
+  #drawsIn(code: ts.Node): readonly SideEffect[] {
+    return [...this.facts.effects("draw", "load"), ...this.facts.effects("clock", "load")].filter(({ node }) =>
       encloses(code, node),
     );
   }
@@ -202,6 +209,17 @@ export class TopLevels {
   }
 
   #addConstant(variable: Variable): void {
+    const { declaration, name } = variable;
+    // A default, as in `process.env.SECRET ?? randomUUID()`, may never be drawn. The start compares the rest.
+    const isCertain = ({ node }: SideEffect): boolean =>
+      ts.findAncestor(node, (outer) => outer === declaration || isConditional(outer)) === declaration;
+    const isParsed = variable.values.some(({ kind }) => kind === "foreign");
+    const draw = isParsed ? undefined : this.#drawsIn(declaration).find(isCertain);
+    if (draw !== undefined)
+      this.refusals.report(declaration, "RVN102", `\`${name}\` would have another value on each thread`, draw.node, {
+        label: "each thread loads this module by itself",
+        help: "compute the value in the application, and pass it in `args`.",
+      });
     const located = this.#locate(variable);
     this.compared.push(variable);
     if (located !== undefined) this.constants.push(located);

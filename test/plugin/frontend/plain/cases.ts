@@ -391,6 +391,17 @@ export const MODULES: Cases = {
     module: "let total = 0; const meter = sink({ inc(): void { total++; } });",
     members: storing("total", "meter.inc();"),
   },
+  "a value that is drawn while loading": {
+    expected: "RVN102",
+    module: "const salt = Math.floor(Math.random() * 1e6);",
+    members: storing("salt"),
+  },
+  "a part of an export that only the application uses": {
+    expected: "RVN108",
+    module: "export const LIMITS = { most: 1, requests: 0 };",
+    members: storing("LIMITS.most"),
+    application: 'import { LIMITS } from "./self.ts"; LIMITS.requests++;',
+  },
   "a closure": { expected: "RVN315", module: COUNTER, members: storing("next()") },
   "a closure, with `isolated`": {
     expected: "id",

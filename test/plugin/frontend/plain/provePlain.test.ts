@@ -22,7 +22,7 @@ const DESCRIBED = {
       @Ask() copy(id: string) { return { ...this.tags.get(id) }; }`,
   }),
   "constants.ts": sourceOf({
-    module: `const LITERAL = 3; const salt = Math.random(); const WORD = /a/;
+    module: `const LITERAL = 3; const salt = process.env.SALT ?? Math.random(); const WORD = /a/;
       export const formats = new Map<string, { join(text: string): string }>();
       formats.set("lines", { join: (text) => text + "\\n" });
       const unused = sink(console); const meter = sink({ inc(): void {} });`,

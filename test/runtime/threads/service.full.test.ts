@@ -179,7 +179,8 @@ describe("a service does not start", () => {
     const settings = new (class Settings {
       readonly secret = SETTINGS.secret;
     })();
-    await expect(service(Tickets, { args: [settings], log })).rejects.toThrow(
+    const ports = { clerk: () => ({}) };
+    await expect(service(Tickets, { args: [settings], ports, log })).rejects.toThrow(
       /argument settings of Tickets cannot be copied/,
     );
   });

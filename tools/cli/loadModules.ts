@@ -33,7 +33,7 @@ import {
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { displayPath } from "./folder.ts";
 import type { Io } from "./io.ts";
-import { requireComponents, requireVerifiedComponents } from "./plainServices.ts";
+import { buildOnDemand, requireComponents, requireVerifiedComponents } from "./plainServices.ts";
 import { UsageError, withUsageErrors } from "../usageError.ts";
 
 /** Returns the absolute path of `run.ts`. */
@@ -79,6 +79,7 @@ export async function loadSystem(folder: string, io: Io, asWritten = false, work
   const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !hasServices && !isHandWritten(folder);
   const original = { system, roleModules: source?.modules ?? [], hasServices };
   if (asWritten || isUnplanned) return { ...original, rewritten: undefined };
+  buildOnDemand(compiled, io);
   const staleness = findStaleness(folder, compiled, io);
   if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
   if (compiled !== undefined) requireVerifiedComponents(compiled, io);
@@ -153,6 +154,7 @@ export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadN
         }));
   const [first, ...others] = all.filter(({ name }) => selected === undefined || name === selected);
   if (first !== undefined) {
+    if (!existsSync(outputIndex(folder))) buildOnDemand(compiled, io);
     // Only warn: simulating edited or outdated output is harmless, and is a way to test it.
     const staleness = findStaleness(folder, compiled, io);
     if (staleness !== undefined) io.err(`warning: ${staleness.message} ${staleness.help}\n`);

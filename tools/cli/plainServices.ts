@@ -1,9 +1,18 @@
 /** What the commands for clusters and the simulator do about plain services, which a build prepares only for threads. */
+import { join } from "node:path";
 import { isError, renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
-import { type CompileResult, describeThreadsOnly, provedAmong } from "../../plugin/internal.ts";
+import {
+  compareEmitted,
+  type CompileResult,
+  describeThreadsOnly,
+  OUTPUT_FOLDER,
+  provedAmong,
+  relativePath,
+  writeEmitted,
+} from "../../plugin/internal.ts";
 import { verifyOutput } from "../build/verifyOutput.ts";
 import { UsageError } from "../usageError.ts";
-import { displayPath } from "./folder.ts";
+import { displayPath, explainWriteErrors } from "./folder.ts";
 import type { Io } from "./io.ts";
 
 /**
@@ -29,6 +38,23 @@ export function requireComponents({ protocol, services, diagnostics, folder }: C
       `The service in ${path} has an error: ${error.message} (${error.code}).`,
       `Run riven check ${path} for details.`,
     );
+}
+
+/**
+ * Builds a folder with plain services, unless that has been done. An application that runs from its sources never has.
+ *
+ * @throws UsageError if the tests of the build fail.
+ */
+export function buildOnDemand(compiled: CompileResult | undefined, io: Io): void {
+  if (compiled === undefined || provedAmong(compiled.services).length === 0 || compiled.files.length === 0) return;
+  const { root, folder, files } = compiled;
+  const output = relativePath(root, join(folder, OUTPUT_FOLDER));
+  if (compareEmitted(root, output, files).length === 0) return;
+  const path = displayPath(folder, io.cwd);
+  io.err(`Building ${path}.\n`);
+  if (verifyOutput(compiled).diagnostics.some(isError))
+    throw new UsageError(`A service in ${path} has failed its tests.`, `Run riven build ${path} for details.`);
+  explainWriteErrors(io.cwd, () => writeEmitted(root, output, files));
 }
 
 /** @throws UsageError if the verifier refutes the components of a plain service. */

@@ -1,4 +1,5 @@
 /** A worker's end of the table of causes; see causeTable.ts. */
+import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Cause } from "../wire/cause.ts";
 import type { CauseSlots } from "../batches/numbering.ts";
 
@@ -7,6 +8,7 @@ export class RemoteCauses implements CauseSlots {
   readonly holders: Int32Array;
   /** Releases the abandoned holds, such as that of a dropped message, or of a promise that never settles. */
   readonly forgotten = new FinalizationRegistry<number>((slot) => Atomics.sub(this.holders, slot, 1));
+  #recent: SlotHold[] = [];
 
   constructor(memory: SharedArrayBuffer) {
     this.holders = new Int32Array(memory);
@@ -17,25 +19,42 @@ export class RemoteCauses implements CauseSlots {
   }
 
   fromSlot(slot: number): Cause {
-    return new SlotHold(this, slot);
+    const hold = new SlotHold(this, slot);
+    if (this.#recent.push(hold) === 1) inEmptyContext(() => nextTurn(this.#registerLater));
+    return hold;
   }
+
+  /** A registration costs more than a short method, and most holds end in their own turn or the next. */
+  readonly #registerLater = (): void => {
+    const holds = this.#recent;
+    this.#recent = [];
+    nextTurn(() => {
+      for (const hold of holds) hold.register();
+    });
+  };
 }
 
 class SlotHold implements Cause {
   readonly #causes: RemoteCauses;
   /** Undefined once the hold has ended, because the slot may then be that of another call. */
   #slot: number | undefined;
+  #isRegistered = false;
 
   constructor(causes: RemoteCauses, slot: number) {
     this.#causes = causes;
     this.#slot = slot;
-    causes.forgotten.register(this, slot, this);
+  }
+
+  register(): void {
+    if (this.#slot === undefined) return;
+    this.#causes.forgotten.register(this, this.#slot, this);
+    this.#isRegistered = true;
   }
 
   hold(): Cause | undefined {
     if (this.#slot === undefined) return undefined;
     Atomics.add(this.#causes.holders, this.#slot, 1);
-    return new SlotHold(this.#causes, this.#slot);
+    return this.#causes.fromSlot(this.#slot);
   }
 
   release(): void {
@@ -47,7 +66,7 @@ class SlotHold implements Cause {
   take(): number | undefined {
     const slot = this.#slot;
     this.#slot = undefined;
-    this.#causes.forgotten.unregister(this);
+    if (this.#isRegistered) this.#causes.forgotten.unregister(this);
     return slot;
   }
 }

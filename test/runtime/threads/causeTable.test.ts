@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { CallerContext } from "../../../runtime/wire/asyncContext.ts";
 import type { Cause } from "../../../runtime/wire/cause.ts";
 import { CauseTable } from "../../../runtime/threads/causeTable.ts";
@@ -21,6 +22,23 @@ it("uses a slot again only after its last holder has released it", () => {
   expect(slots.size).toBeLessThan(2000);
   expect([message.hold(), worker.toSlot(message)]).toEqual([undefined, undefined]);
   expect(table.fromSlot(worker.toSlot(timer) as number)).toBe(context);
+  table.close();
+});
+
+it("leaves to the garbage collector only the holds that outlast two turns", async () => {
+  const table = new CauseTable();
+  const worker = new RemoteCauses(table.memory);
+  const register = jest.spyOn(worker.forgotten, "register");
+  const unregister = jest.spyOn(worker.forgotten, "unregister");
+  const slot = table.toSlot(new CallerContext());
+  const message = worker.fromSlot(slot);
+  const timer = message.hold() as Cause;
+  await nextTurn();
+  message.release();
+  await nextTurn();
+  expect(register.mock.calls).toEqual([[timer, slot, timer]]);
+  timer.release();
+  expect([unregister.mock.calls.length, worker.holders[slot]]).toEqual([1, 0]);
   table.close();
 });
 

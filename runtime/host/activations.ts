@@ -79,6 +79,11 @@ export class Activations {
   /** The exceptions that have ended handlers in the running activation. */
   readonly #failures: Failure[] = [];
   #hasCrashed = false;
+  /**
+   * A plain service's method has just returned with the built-ins intact. Until its turn ends or microtasks run, that one
+   * comparison also serves for the end of its activation, and for the start of the next.
+   */
+  #hasComparedBuiltIns = false;
 
   constructor(parts: ActivationParts) {
     this.#parts = parts;
@@ -100,7 +105,8 @@ export class Activations {
     this.result = undefined;
     if (this.hasStopped) return "stopped";
     const { entry } = event;
-    if (isServer) protectBuiltIns();
+    if (isServer && !this.#hasComparedBuiltIns) protectBuiltIns();
+    this.#hasComparedBuiltIns = false;
     this.#begin(event);
     scope.enter(entry, event.cause);
     for (;;) {
@@ -111,7 +117,7 @@ export class Activations {
         result = guard === undefined ? this.#start(event) : this.#startGuarded(event, guard);
         if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
         hasEnded = true;
-        if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
+        if (isServer && !this.#hasComparedBuiltIns && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
         this.#prepareCommit(entry);
       } catch (fault) {
         scope.leave();
@@ -131,6 +137,11 @@ export class Activations {
     }
     scope.leave();
     return "committed";
+  }
+
+  /** Notes that other code may run before the next activation. */
+  endTurn(): void {
+    this.#hasComparedBuiltIns = false;
   }
 
   /**
@@ -287,6 +298,7 @@ export class Activations {
       // No rollback would withdraw the reply.
       if (isServer && !this.#canUndo() && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
       outbox.reply(request, { value: result });
+      this.#hasComparedBuiltIns = this.#parts.native?.hasMicrotasks === false;
     } catch (error) {
       // Replicas and replays overflow at different depths. An input may cause that, so it never stops the instance.
       if (this.#canUndo() && isStackOverflow(error)) throw error;

@@ -14,7 +14,7 @@ import type { Activations } from "./activations.ts";
 import type { Outbox } from "./outbox.ts";
 
 export interface TurnParts {
-  readonly activations: Pick<Activations, "stopAfterChange">;
+  readonly activations: Pick<Activations, "stopAfterChange" | "endTurn">;
   readonly outbox: Outbox;
   readonly channels: Channels | undefined;
   readonly log: Pick<ActivationLog, "endTurn" | "peekRecord"> | undefined;
@@ -69,6 +69,7 @@ export class Turns {
   end(): void {
     const { activations, outbox, channels, log, clock, emit } = this.#parts;
     this.isOpen = false;
+    activations.endTurn();
     clock?.endTurn?.();
     for (const report of channels?.takeReports() ?? []) outbox.add(report);
     const { weight } = outbox;

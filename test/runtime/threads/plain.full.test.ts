@@ -65,6 +65,14 @@ it("runs a call's microtasks before the next call", async () => {
   expect(await Promise.all([rooms.defer("hall"), rooms.move("hall")])).toEqual([undefined, 101]);
 });
 
+it("rejects only the call that changes a built-in, among those of one turn", async () => {
+  const mark = (group: string, isLater?: boolean): Promise<unknown> =>
+    rooms.mark("hall", group, isLater).catch((error: unknown) => String(error));
+  const refusal: unknown = expect.stringContaining("changed a built-in");
+  const calls = [mark("a"), mark("constructor"), mark("b"), mark("constructor", true), mark("c")];
+  expect(await Promise.all(calls)).toEqual([undefined, refusal, undefined, undefined, undefined]);
+});
+
 it("gives a thread one proxy for each handle, whose calls run in the caller's context", async () => {
   const sent: string[] = [];
   const connection = { send: (text: string): void => void sent.push(text) };

@@ -133,6 +133,17 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
     return found;
   }
 
+  /** Returns the mark that the group had before. */
+  @Ask() mark(id: string, group: string, isLater = false): number | undefined {
+    const groups: { [group: string]: { mark?: number } } = {};
+    const found = (groups[group] ??= {});
+    const { mark } = found;
+    const write = (): void => void (found.mark = this.#rooms.get(id)?.seats.length ?? 0);
+    if (isLater) queueMicrotask(write);
+    else write();
+    return mark;
+  }
+
   @Ask() lobby(): { id: string; seats: number }[] {
     return [...this.#rooms.values()].map((room) => ({ id: room.id, seats: room.seats.length }));
   }

@@ -26,7 +26,7 @@ const entries = {
     "runtime/ahead/index.ts",
     "runtime/tcp/index.ts",
     "runtime/recording/index.ts",
-    // The test of a plain service starts it as an application does.
+    // The test and the benchmark of a plain service start it as an application does.
     "runtime/entry/index.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
     "runtime/wire/reservedHandlers.ts",

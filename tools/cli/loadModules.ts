@@ -60,9 +60,16 @@ export interface LoadedSystem {
  *
  * @param asWritten Skips the rewrite.
  * @param workload The module of a system that is to be measured. It gets generated clients unless it has a driver.
+ * @param needsCluster False if plain services run only on threads, so that their components need no verification.
  * @throws UsageError when the types of a role cannot be read, or the rewrite is missing or out of date.
  */
-export async function loadSystem(folder: string, io: Io, asWritten = false, workload?: string): Promise<LoadedSystem> {
+export async function loadSystem(
+  folder: string,
+  io: Io,
+  asWritten = false,
+  workload?: string,
+  needsCluster = true,
+): Promise<LoadedSystem> {
   const file = workload ?? systemFile(folder);
   const { declared, source, compiled, modules } = await loadOriginal(file, io);
   if (declared !== undefined) requireSameClasses(declared, modules, displayPath(file, io.cwd));
@@ -82,7 +89,7 @@ export async function loadSystem(folder: string, io: Io, asWritten = false, work
   buildOnDemand(compiled, io);
   const staleness = findStaleness(folder, compiled, io);
   if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
-  if (compiled !== undefined) requireVerifiedComponents(compiled, io);
+  if (compiled !== undefined && needsCluster) requireVerifiedComponents(compiled, io);
   return { ...original, rewritten: await loadRewritten(folder, io) };
 }
 

@@ -66,7 +66,8 @@ export function declare(command: RivenCommand): void {
 async function measure(folder: string, options: BenchOptions, context: Context): Promise<Outcome> {
   const { io, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten, roleModules, hasServices } = await loadSystem(path, io, false, benchFile(path));
+  const loaded = await loadSystem(path, io, false, benchFile(path), options.partitions !== undefined);
+  const { system, rewritten, roleModules, hasServices } = loaded;
   // Most services never run as a cluster, and measuring one takes minutes.
   const measuresClusters = !hasServices || options.partitions !== undefined;
   if (measuresClusters) await withUsageErrors(() => requireNoApplication(system));

@@ -1,7 +1,10 @@
 /** Compares the wall clock of a rewrite on this machine's threads with that of its plain classes, for the same calls. */
 import { mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { availableCores } from "../../../runtime/index.ts";
+import { dirname, join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { readManifest } from "../../../decorators/manifest.ts";
+import { findModule } from "../../../plugin/internal.ts";
+import { availableCores, roleOf } from "../../../runtime/index.ts";
 import { writeProgram } from "../../../plugin/link/link.ts";
 import { linkWorker } from "../../../plugin/link/linkWorker.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
@@ -31,8 +34,10 @@ export async function compareThreads(rewrite: Contender, options: ThreadComparis
   const { settings, signal } = options;
   const sources = { workload: workloadOf(system, launch, settings.clients), tsconfig: launch.tsconfig, signal };
   try {
-    return await withMeasuringProgram({ ...sources, rewritten: { module: launch.rewrittenPath } }, (bound) =>
-      withMeasuringProgram({ ...sources, isPlain: true }, (plain) => measure(rewrite, { bound, plain }, options)),
+    return await withMeasuringProgram(
+      { ...sources, rewritten: { module: plainModuleOf(rewrite) ?? launch.rewrittenPath } },
+      (bound) =>
+        withMeasuringProgram({ ...sources, isPlain: true }, (plain) => measure(rewrite, { bound, plain }, options)),
     );
   } catch (error) {
     if (!(error instanceof UsageError) || signal.aborted) throw error;
@@ -40,11 +45,36 @@ export async function compareThreads(rewrite: Contender, options: ThreadComparis
   }
 }
 
+/** Returns the path of `rewritten/service.ts` if all roles of a system run plain. */
+function plainModuleOf({ system, launch }: Contender): string | undefined {
+  if (launch.rewrittenPath === undefined) return undefined;
+  const output = dirname(launch.rewrittenPath);
+  const { plain = [] } = readManifest(output) ?? {};
+  return system.roles.every(({ role }) => plain.includes(roleOf(role).name))
+    ? findModule(output, "service.ts")
+    : undefined;
+}
+
+/** Returns the program of each service's threads, in the form that `attachBuild` takes. */
+function linkPlain(
+  { system }: Contender,
+  module: string,
+  roles: readonly string[],
+  outfile: string,
+): Promise<readonly string[]> {
+  return Array.fromAsync(system.roles, async ({ role }) => {
+    const plain = { module, name: roleOf(role).name };
+    const { code } = await withUsageErrors(() => linkWorker({ roles, rewritten: undefined, plain }, { outfile }));
+    return gzipSync(code).toString("base64");
+  });
+}
+
 async function measure(
-  { system, launch }: Contender,
+  rewrite: Contender,
   { bound, plain }: Record<"bound" | "plain", MeasuringProgram>,
   { settings, roleModules, data: parent = bound.directory, progress }: ThreadComparisonOptions,
 ): Promise<ThreadComparison> {
+  const { system, launch } = rewrite;
   const workload = workloadOf(system, launch, settings.clients);
   const windows = WARM_UP_WINDOWS + settings.pairs;
   const file = join(bound.directory, "calls");
@@ -53,12 +83,16 @@ async function measure(
   if ("blocker" in recording) return { kind: "noDirectCall", reason: recording.blocker };
 
   const worker = join(bound.directory, "worker.mjs");
-  const rewrittenModule = launch.rewrittenPath;
+  const plainModule = plainModuleOf(rewrite);
+  const rewrittenModule = plainModule ?? launch.rewrittenPath;
+  const plainPrograms =
+    plainModule === undefined ? undefined : await linkPlain(rewrite, plainModule, roleModules, worker);
   const options = { outfile: worker };
-  writeProgram(
-    await withUsageErrors(() => linkWorker({ roles: roleModules, rewritten: rewrittenModule }, options)),
-    options,
-  );
+  if (plainPrograms === undefined)
+    writeProgram(
+      await withUsageErrors(() => linkWorker({ roles: roleModules, rewritten: rewrittenModule }, options)),
+      options,
+    );
   progress("threads: making the calls directly and on threads");
   const threads = availableCores();
   const data = mkdtempSync(join(parent, "riven-data-"));
@@ -66,7 +100,7 @@ async function measure(
   const turns = new Turns(2);
   const runs = [
     plain.run({ kind: "direct", ...calls }, { turns }),
-    bound.run({ kind: "threads", ...calls, rewrittenModule, worker, threads, data }, { turns }),
+    bound.run({ kind: "threads", ...calls, rewrittenModule, worker, plainPrograms, threads, data }, { turns }),
   ].map((run) => run.finally(() => turns.leave()));
   await Promise.allSettled(runs);
   rmSync(data, { recursive: true, force: true });

@@ -5,6 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
 import { describeHandlers } from "../../../decorators/markers.ts";
+import { attachBuild, type BuiltServices, service, stop } from "../../../runtime/entry/index.ts";
 import {
   APPLICATION_PORT,
   decodePayload,
@@ -146,6 +147,7 @@ export async function callOnThreads(
   options: CallWindows & ThreadOptions,
   takeTurn: () => Promise<void>,
 ): Promise<TimedCalls> {
+  if (options.plainPrograms !== undefined) return callPlainServices(program, options, takeTurn);
   const { worker, threads, data } = options;
   const embedded = await embedOnThreads(
     { ...program, partitions: threads, data, log: () => undefined },
@@ -169,6 +171,28 @@ export async function callOnThreads(
     });
   } finally {
     await embedded.stop();
+  }
+}
+
+async function callPlainServices(
+  { system, rewritten }: Program,
+  options: CallWindows & ThreadOptions,
+  takeTurn: () => Promise<void>,
+): Promise<TimedCalls> {
+  const { threads, plainPrograms } = options;
+  const started = new Map<string, Methods>();
+  try {
+    for (const [index, { role, configuration: args = [] }] of system.roles.entries()) {
+      attachBuild([role], { services: rewritten as BuiltServices, program: plainPrograms?.[index] });
+      const settings = { args, threads, ports: system.ports ?? {}, checkSources: false, log: () => undefined };
+      started.set(roleOf(role).name, await service(role as new (...args: readonly unknown[]) => object, settings));
+    }
+    return await timeWindows(options, takeTurn, (call) => {
+      const [methods, values] = [started.get(call.to.role), argumentsOf(call)];
+      return () => methods?.[call.method]?.(...values);
+    });
+  } finally {
+    for (const methods of started.values()) await stop(methods);
   }
 }
 

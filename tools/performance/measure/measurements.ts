@@ -61,6 +61,8 @@ export interface CallWindows {
 export interface ThreadOptions {
   /** The path of the workers' program. */
   readonly worker: string;
+  /** Replaces `worker` if all roles are plain services, each of which has a program. The rewrite is then `service.ts`. */
+  readonly plainPrograms?: readonly string[] | undefined;
   /** The number of threads, which is also that of the partitions. */
   readonly threads: number;
   readonly data: string;

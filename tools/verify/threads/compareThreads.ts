@@ -15,7 +15,7 @@ import { runScenario, type Outcome, type Run, type Subject } from "./runScenario
 import { generatedScenario, recordedScenario, tryGenerating, type Scenario } from "./scenarios.ts";
 
 /** In milliseconds: for the calls of all first runs together, and for a single call. */
-const [BUDGET, PATIENCE] = [600, 1000];
+const [BUDGET, PATIENCE] = [800, 1000];
 /** The other runs make only calls that have returned before, so this limit is for a busy machine. */
 const LONG_PATIENCE = 5000;
 /** A result that is one of two by chance passes for a difference once in 100,000 times. */
@@ -35,8 +35,10 @@ export async function compareThreads(
   const counts = { recorded: 0, generated: 0 };
   let failure: string | undefined;
   const differences: (Difference | undefined)[] = [];
+  // Most of the time goes to starting threads. But runs with real I/O would disturb each other.
+  const lanes = generates ? availableCores() : 1;
   const test = async (scenario: Scenario): Promise<void> => {
-    const { made, run } = await runFirst(subject, scenario, hanging, BUDGET / scenarios.length);
+    const { made, run } = await runFirst(subject, scenario, hanging, BUDGET * Math.min(1, lanes / scenarios.length));
     differences.push(await findDifference(subject, made, run));
     for (const [index, { method, isRepeated }] of made.calls.entries()) {
       if ("value" in (run.outcomes[index] ?? {})) returned.add(method);
@@ -50,8 +52,7 @@ export async function compareThreads(
       await test(scenario).catch((error: unknown) => (failure ??= errorText(error)));
     }
   };
-  // Most of the time goes to starting threads. But runs with real I/O would disturb each other.
-  await Promise.all(Array.from({ length: generates ? availableCores() : 1 }, testPending));
+  await Promise.all(Array.from({ length: lanes }, testPending));
   const neverReturned = Object.keys(service.methods).filter((method) => !returned.has(method));
   return { ...counts, neverReturned, failure, difference: differences.find(Boolean) };
 }

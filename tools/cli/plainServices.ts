@@ -51,7 +51,7 @@ export function buildOnDemand(compiled: CompileResult | undefined, io: Io): void
   const output = relativePath(root, join(folder, OUTPUT_FOLDER));
   if (compareEmitted(root, output, files).length === 0) return;
   const path = displayPath(folder, io.cwd);
-  io.err(`Building ${path}.\n`);
+  io.err(`Building ${displayPath(join(folder, OUTPUT_FOLDER), io.cwd)}.\n`);
   if (verifyOutput(compiled).diagnostics.some(isError))
     throw new UsageError(`A service in ${path} has failed its tests.`, `Run riven build ${path} for details.`);
   explainWriteErrors(io.cwd, () => writeEmitted(root, output, files));

@@ -67,7 +67,7 @@ test("explain prints effects and the output of a pass", async () => {
   });
   const wrong = await inFolder("explain", "--after", "nothing");
   expect(wrong.exitCode).toBe(2);
-  expect(wrong.err).toContain("Allowed choices are readProtocol, ");
+  expect(wrong.err).toContain("Allowed choices are provePlain, readProtocol, ");
 });
 
 test("builds, verifies and runs a protocol", async () => {

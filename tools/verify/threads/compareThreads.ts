@@ -120,7 +120,7 @@ function flatten(outcome: Outcome): ReadonlyMap<string, string> {
   return parts;
 }
 
-/** Such a value always differs, and finding that out would take another run. */
+/** Such a value always differs, and learning that would take another run. */
 const DRAWN_UUID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g;
 const WHOLE = { maxStringLength: null, maxArrayLength: null };
 

@@ -86,13 +86,13 @@ export function checkEffects(
           label: "the sink could call this at any time",
           help: "pass data.",
         });
-  const travelsAsRecord = ({ node }: AbstractObject): boolean => {
+  const isSentAsRecord = ({ node }: AbstractObject): boolean => {
     if (!ts.isClassDeclaration(node) || signatures.classes.has(node)) return false;
     const type = checker.getTypeAtLocation(node);
-    return !isErrorType(checker, type) && signatures.copying(type).obstacle === undefined;
+    return !isErrorType(checker, type) && signatures.copying(type).blocker === undefined;
   };
   for (const { node, objects } of facts.effects("test", "call"))
-    if ([...objects].some(travelsAsRecord))
+    if ([...objects].some(isSentAsRecord))
       refusals.report(node, "RVN121", "`instanceof` tests the copy of an argument", node, {
         label: "a copy has no class",
         help: "test a property instead.",

@@ -55,7 +55,7 @@ export function initializerOf(declaration: ts.Node): ts.Expression | undefined {
   return isHolder && declaration.initializer ? unwrapped(declaration.initializer) : undefined;
 }
 
-/** Returns the service, or the reason why only the abstract interpreter can judge it. */
+/** Returns the service, or the reason why only the abstract interpreter can check it. */
 export function readServiceClass(open: OpenProject, role: DecoratedClass): ServiceClass | string {
   const node = role.node.compilerNode;
   const lineage = lineageOf(role.node);

@@ -19,7 +19,7 @@ import type { ServiceClass } from "./serviceClass.ts";
 /** What a copy of a value needs. */
 export interface CopyNeeds {
   /** A noun phrase for the part that no copy can have. */
-  readonly obstacle: string | undefined;
+  readonly blocker: string | undefined;
   /** The immutable classes whose instances it may hold. */
   readonly classes: readonly ts.ClassDeclaration[];
 }
@@ -58,12 +58,12 @@ export class ServiceSignatures {
     const classes: ts.ClassDeclaration[] = [];
     const add = (parts: readonly ts.Type[]): void => parts.forEach((part) => types.add(part));
     for (const type of types) {
-      if (types.size > MOST_TYPES) return { obstacle: "a type that is nested too deeply", classes };
-      if (type.flags & ts.TypeFlags.ESSymbolLike) return { obstacle: "a symbol", classes };
+      if (types.size > MOST_TYPES) return { blocker: "a type that is nested too deeply", classes };
+      if (type.flags & ts.TypeFlags.ESSymbolLike) return { blocker: "a symbol", classes };
       if (type.isUnion()) add(type.types);
       else if (type.flags & ts.TypeFlags.Instantiable) add([checker.getBaseConstraintOfType(type) ?? type]);
       if (type.isUnion() || (type.flags & ts.TypeFlags.StructuredType) === 0 || isScalar(type)) continue;
-      if (isCallableType(type)) return { obstacle: "a function", classes };
+      if (isCallableType(type)) return { blocker: "a function", classes };
       const symbol = type.getSymbol();
       const libraryName = symbol?.declarations?.some(isOfStandardLibrary) === true ? symbol.name : "";
       if (VALUES.has(libraryName) || isErrorType(checker, type)) continue;
@@ -77,13 +77,13 @@ export class ServiceSignatures {
       if (properties.some((property) => isBehaviour(property) || isPrivateName(property))) {
         const family = symbol === undefined ? [] : this.#familyOf(symbol);
         if (family.length === 0 || !family.every((node) => this.#isRestorable(node, isOnlyRead)))
-          return { obstacle: `an object with methods, of the type \`${checker.typeToString(type)}\``, classes };
+          return { blocker: `an object with methods, of the type \`${checker.typeToString(type)}\``, classes };
         classes.push(...family);
         add(family.map((node) => checker.getTypeAtLocation(node)));
       }
       add(properties.filter((property) => !isBehaviour(property)).map((property) => checker.getTypeOfSymbol(property)));
     }
-    return { obstacle: undefined, classes: [...new Set(classes)] };
+    return { blocker: undefined, classes: [...new Set(classes)] };
   }
 
   /** Lists a class of the project with its subclasses. */
@@ -111,11 +111,11 @@ export class ServiceSignatures {
 
   /** Reports a value that cannot be copied, and returns whether it holds instances. */
   checkCopy(type: ts.Type, what: string, node: ts.Node): boolean {
-    const { obstacle, classes } = this.copying(type);
+    const { blocker, classes } = this.copying(type);
     for (const owner of classes) this.classes.add(owner);
-    if (obstacle !== undefined)
+    if (blocker !== undefined)
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
-        label: `this is or holds ${obstacle}`,
+        label: `this is or holds ${blocker}`,
         help: "send plain data, or an instance of an exported class whose fields are all `readonly`.",
       });
     return classes.length > 0;
@@ -142,18 +142,18 @@ export class ServiceSignatures {
   ): Pick<ServiceParameter, "described" | "classes"> {
     const { checker } = this.service.open;
     const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
-    const { obstacle, classes } = this.copying(type);
+    const { blocker, classes } = this.copying(type);
     // A class whose methods only act, such as a client with a `readonly` address, is no value to copy.
-    const handle = obstacle === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
+    const handle = blocker === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
     if (handle !== undefined) {
       const isOptional = mayBeOmitted || type.getNonNullableType() !== type;
       return { described: { ...named(name, { kind: "number" }, isOptional), handle }, classes: [] };
     }
     const schema = this.describer.describe(type);
     const isOpaque = JSON.stringify([schema, this.describer.definitions()]).includes('"kind":"opaque"');
-    if (obstacle !== undefined || isOpaque || node.dotDotDotToken !== undefined)
+    if (blocker !== undefined || isOpaque || node.dotDotDotToken !== undefined)
       this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
-        label: obstacle === undefined ? "this type cannot be validated" : `this is or holds ${obstacle}`,
+        label: blocker === undefined ? "this type cannot be validated" : `this is or holds ${blocker}`,
         help: 'pass plain data. An object that must stay with the application is a whole argument, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
       });
     for (const owner of classes) this.classes.add(owner);

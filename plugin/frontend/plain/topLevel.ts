@@ -265,7 +265,7 @@ export class TopLevels {
       if (call === undefined || !ts.isCallExpression(call)) return [];
       if (!ts.isPropertyAccessExpression(parent) || !isDropped(call, checker)) return [];
       const isData = call.arguments.every(
-        (operand) => this.signatures.copying(checker.getTypeAtLocation(operand)).obstacle === undefined,
+        (operand) => this.signatures.copying(checker.getTypeAtLocation(operand)).blocker === undefined,
       );
       return isData ? [{ call, method: parent.name.text }] : [];
     });

@@ -253,10 +253,10 @@ export class MethodRoutes {
     const { facts, signatures } = this;
     const { checker } = facts.service.open;
     const type = memberType(facts.service.node, field, checker) ?? checker.getUnknownType();
-    const { obstacle, classes } = signatures.copying(type, true);
+    const { blocker, classes } = signatures.copying(type, true);
     // An interface may hide an instance of a class, whose copy would lack its methods.
     const isData = facts.holdsOnlyData(facts.fieldValues(field), classes);
-    if (obstacle !== undefined || !isData) return false;
+    if (blocker !== undefined || !isData) return false;
     for (const owner of classes) signatures.classes.add(owner);
     return true;
   }

@@ -33,7 +33,7 @@ export interface AbstractObject {
   readonly declared?: ReadonlySet<string>;
 }
 
-/** Primitives are left out. */
+/** Primitives are omitted. */
 export type Values = readonly AbstractObject[];
 
 export interface AbstractCall {

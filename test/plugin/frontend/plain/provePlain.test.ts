@@ -82,7 +82,7 @@ function diagnosticsOf(file: string): Extract<PlainVerdict, { kind: "refused" }>
 }
 
 describe.each(Object.entries(GROUPS))("the proof of %s", (_group, cases) => {
-  it.each(Object.entries(cases))("judges %s", (_title, sample) => {
+  it.each(Object.entries(cases))("decides on %s", (_title, sample) => {
     expect(summarise(verdicts.get(`case${String(CASES.indexOf(sample))}.ts`))).toBe(sample.expected);
   });
 });

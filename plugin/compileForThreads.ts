@@ -125,8 +125,8 @@ function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceV
   const [{ name, node }, { root }] = [declaration, open];
   const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
   if (verdict.kind !== "proved") return { ...declared, reason: verdict.reason };
-  const { service, inputs, promised } = verdict;
+  const { service, inputs, searched, promised } = verdict;
   const records = describeRecords(open, node.compilerNode);
   const plain = { ...service, ...(records && { records }) };
-  return { ...declared, plain, inputs, promised, computedAhead: readComputedAhead(open, declaration) };
+  return { ...declared, plain, inputs, searched, promised, computedAhead: readComputedAhead(open, declaration) };
 }

@@ -41,7 +41,10 @@ export function identifyInputs(
   const follows = (specifier: string, file: string): boolean =>
     isProjectImport(specifier, file) && !relativePath(open.root, file).startsWith(`${folder}/`);
   const modules = [...modulesReached({ ...open, sources }, follows).keys()];
-  const configs = withBaseConfigs(nearestConfig(open.folder));
+  const configs = [
+    ...withBaseConfigs(nearestConfig(open.folder)),
+    ...plain.flatMap(({ searched }) => searched).filter(existsSync),
+  ];
   const manifest = {
     riven: VERSION,
     inputs: Object.fromEntries(modules.map(({ fileName, text }) => [pathOf(fileName), digestOfText(text)])),

@@ -20,6 +20,8 @@ export type Verdict<Diagnostic> = {
       readonly service: PlainService<ModuleExport>;
       /** The absolute paths of the project's files on which the verdict depends, without the application's. */
       readonly inputs: readonly string[];
+      /** The modules of the application on which it depends too. */
+      readonly searched: readonly string[];
       /** What `isolated` is taken to cover. */
       readonly promised: readonly string[];
     }

@@ -15,6 +15,8 @@ export interface ProvedService extends DeclaredService {
   readonly plain: PlainService<ModuleExport>;
   /** The absolute paths of the modules on which the proof depends. */
   readonly inputs: readonly string[];
+  /** Those of the application on which it depends too. */
+  readonly searched: readonly string[];
   /** What its `isolated` is taken to promise. */
   readonly promised: readonly string[];
   readonly computedAhead: Role["computedAhead"];

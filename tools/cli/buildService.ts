@@ -38,10 +38,10 @@ export function proveService(module: string, name: string): ProvedModules | unde
   if (result.diagnostics.some(isError))
     throw new Error(`riven check has refused ${relative("", module)}.\n\n${rendered}`);
   if (result.diagnostics.length > 0) process.stderr.write(`${rendered}\n\n`);
-  const { plain, inputs } = proved;
+  const { plain, inputs, searched } = proved;
   return {
     begun,
-    inputs,
+    inputs: [...inputs, ...searched],
     module: printPlainModule(plain, "module", name),
     commonjs: printPlainModule(plain, "commonjs", name),
   };

@@ -1,13 +1,15 @@
 /** Finds the places at which the application changes its own copy of a variable that the service reads on a thread. */
 import { ts } from "ts-morph";
+import { MUTATORS } from "../../../decorators/constants.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
 import { isAccess, isStatic } from "../desugar/nodes.ts";
 import { importersOf, openModules } from "../settings/applicationModules.ts";
-import { isAssigned } from "../syntax/references.ts";
+import { callOf, isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { isScalar } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
 import { cellOf, ELEMENTS, reachableFrom, type SideEffect } from "./pointsTo/heap.ts";
@@ -19,14 +21,40 @@ export interface ApplicationWrite {
   readonly isCertain: boolean;
 }
 
+/**
+ * Lists the application's modules after whose edit the search must be repeated. The runtime watches an exported object,
+ * but no variable, and nothing that a module keeps to itself.
+ */
+export function listSearched(facts: ServiceFacts, { compared }: TopLevels): readonly string[] {
+  const { checker } = facts.service.open;
+  const mayChange = (mention: ts.Node): boolean => {
+    if (isAccess(mention.parent) && mention.parent.expression === mention) return mayChange(mention.parent);
+    const call = callOf(mention);
+    const isMutator = call !== undefined && isAccess(mention) && MUTATING.has(accessedName(mention) ?? "");
+    return isMutator || isAssigned(mention) || !isScalar(checker.getTypeAtLocation(call ?? mention));
+  };
+  const isUnwatched = (variable: Variable): boolean =>
+    mentionsOutside(variable, facts)
+      .filter((mention) => ts.findAncestor(mention, ts.isFunctionLike) !== undefined)
+      .some(exportOf(variable.declaration, checker) ? isAssigned : mayChange);
+  return importersOfVariables(compared.filter(isUnwatched), facts);
+}
+
+const MUTATING = new Set([...MUTATORS.values()].flat());
+
+function importersOfVariables(variables: readonly Variable[], { service }: ServiceFacts): readonly string[] {
+  if (variables.length === 0) return [];
+  const loaded = new Set(service.modules.map(({ fileName }) => fileName));
+  const paths = variables.map(({ declaration }) => declaration.getSourceFile().fileName);
+  return importersOf(service.open, paths).filter((path) => !loaded.has(path) && !path.includes("/rewritten/"));
+}
+
 export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLevels): readonly ApplicationWrite[] {
   const { open, modules, role } = facts.service;
   const exposed = compared.filter((variable) => isExposed(variable, facts));
-  if (exposed.length === 0) return [];
-  const loaded = new Set(modules.map(({ fileName }) => fileName));
-  const paths = exposed.map(({ declaration }) => declaration.getSourceFile().fileName);
-  const importers = importersOf(open, paths).filter((path) => !loaded.has(path) && !path.includes("/rewritten/"));
+  const importers = importersOfVariables(exposed, facts);
   if (importers.length === 0) return [];
+  const loaded = new Set(modules.map(({ fileName }) => fileName));
 
   const program = openModules(open, importers, () => false);
   const roots = importers.flatMap((path) => program.getSourceFile(path) ?? []);
@@ -77,15 +105,19 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
 }
 
 /** Tests whether an export could lead to a write, because opening the application takes time. */
-function isExposed({ declaration, name, values }: Variable, facts: ServiceFacts): boolean {
-  const { open, classes } = facts.service;
+function isExposed(variable: Variable, facts: ServiceFacts): boolean {
+  const { declaration, values } = variable;
   const hasFields = ts.isClassDeclaration(declaration) && declaration.members.some(isStatic);
-  if ((values.length > 0 || hasFields) && exportOf(declaration, open.checker) !== undefined) return true;
-  return nodesIn(declaration.getSourceFile()).some((node) => {
+  if ((values.length > 0 || hasFields) && exportOf(declaration, facts.service.open.checker) !== undefined) return true;
+  return mentionsOutside(variable, facts).some((node) => values.length > 0 || isAssigned(node));
+}
+
+/** Lists the uses of a variable's name in its module, outside the code of the service's instance. */
+function mentionsOutside({ declaration, name }: Variable, { service }: ServiceFacts): readonly ts.Node[] {
+  return nodesIn(declaration.getSourceFile()).filter((node) => {
     if (!ts.isIdentifier(node) || node.text !== name || node.parent === declaration) return false;
-    const member = ts.findAncestor(node, (outer) => classes.some((owner) => owner === outer.parent));
-    const isOfInstance = member !== undefined && !isStatic(member);
-    return !isOfInstance && (values.length > 0 || isAssigned(node));
+    const member = ts.findAncestor(node, (outer) => service.classes.some((owner) => owner === outer.parent));
+    return member === undefined || isStatic(member);
   });
 }
 

@@ -10,7 +10,7 @@ import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { isScalar } from "../types/typeKinds.ts";
-import { findApplicationWrites } from "./applicationWrites.ts";
+import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";

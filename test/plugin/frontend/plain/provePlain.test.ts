@@ -87,6 +87,15 @@ describe.each(Object.entries(GROUPS))("the proof of %s", (_group, cases) => {
   });
 });
 
+it("depends on the application only where no comparison at run time would see its write", () => {
+  const searchedBy = (module: string): readonly string[] => {
+    const index = CASES.findIndex((sample) => sample.application !== undefined && sample.module?.includes(module));
+    return proved(`case${String(index)}.ts`).searched.map((path) => path.replace(/.*\/|\d+/g, ""));
+  };
+  expect(searchedBy("export function startAt")).toEqual(["use-case.ts"]);
+  expect(searchedBy("export const LIMITS = { most: 1 };")).toEqual([]);
+});
+
 describe("the game server", () => {
   it("is refused only for its scores", () => {
     expect(diagnosticsOf("game.ts")).toMatchObject([

@@ -95,7 +95,7 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
   }
 
   @Ask() later(id: string, milliseconds: number, done: (saved: string) => void): void {
-    setTimeout(() => void this.store.save(id).then((saved) => done(saved)), milliseconds);
+    setTimeout(() => void this.store.save(id).then(done), milliseconds);
   }
 
   @Ask() tick(id: string): void {

@@ -113,6 +113,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     kind: "proved",
     service: proved,
     inputs: service.imported.map(({ fileName }) => fileName).sort(),
+    searched: listSearched(facts, topLevels),
     promised,
     errors,
   };

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } 
 import { basename, dirname, join, resolve } from "node:path";
 import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
 import { isProjectModule, isRivenFile } from "../loader/bindModule.ts";
-import { writeProgram } from "./link.ts";
+import { writeProgram, type LinkedProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
 import { lookupsOfFolder } from "./lookups.ts";
 
@@ -26,6 +26,8 @@ export interface ProofOfService {
   readonly inputs: readonly string[];
   /** The text of the service's plain module. */
   readonly text: string;
+  /** The program, if it has already been linked with that text. */
+  readonly program: LinkedProgram | undefined;
 }
 
 /** Returns false if it has written nothing. */
@@ -43,7 +45,7 @@ export async function cacheWorker(modules: WorkerModules, settings: CacheOptions
     const name = basename(outfile);
     const overlay = proof === undefined || built === undefined ? {} : { [built]: proof.text };
     const options = { outfile: join(draft, name), conditions, overlay };
-    const program = await linkWorker(modules, options);
+    const program = proof?.program ?? (await linkWorker(modules, options));
     if (mustBeAnalysed && program.inputs.some(isUnanalysed)) return false;
     writeProgram(program, options);
     const configuration = [...new Set(program.inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);

@@ -18,7 +18,7 @@ import { explainWriteErrors } from "./folder.ts";
 import { describeVerdict } from "./verify/describeVerification.ts";
 
 /** The two forms of the module that stands for the build of a plain service. */
-export interface ProvedModules extends Omit<ProofOfService, "text"> {
+export interface ProvedModules extends Pick<ProofOfService, "inputs"> {
   readonly module: string;
   readonly commonjs: string;
 }
@@ -29,7 +29,6 @@ export interface ProvedModules extends Omit<ProofOfService, "text"> {
  * @throws Error with the diagnostics, if one of them is an error.
  */
 export function proveService(module: string, name: string): ProvedModules | undefined {
-  const begun = Date.now();
   const opened = openProject(dirname(module));
   const result = opened.diagnostics === undefined ? checkPlain(opened.project, name) : undefined;
   const proved = provedAmong(result?.services).find((service) => service.name === name);
@@ -40,7 +39,6 @@ export function proveService(module: string, name: string): ProvedModules | unde
   if (result.diagnostics.length > 0) process.stderr.write(`${rendered}\n\n`);
   const { plain, inputs, searched } = proved;
   return {
-    begun,
     inputs: [...inputs, ...searched],
     module: printPlainModule(plain, "module", name),
     commonjs: printPlainModule(plain, "commonjs", name),

@@ -3,6 +3,8 @@
  * runtime/threads/workerProgram.ts. Its argument is a `ProgramJob`. It writes progress to standard error, and the reason
  * for a failure to standard output.
  */
+import { existsSync, readFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { findUp, readManifest, withAncestors } from "../../decorators/manifest.ts";
 import { cacheWorker, isBuilt } from "../../plugin/link/cacheWorker.ts";
@@ -15,7 +17,7 @@ import {
   type ProgramJob,
 } from "../../runtime/threads/index.ts";
 import { tuneV8ForShortRuns } from "../tuneV8.ts";
-import type { ProvedModules } from "./buildService.ts";
+import { linkEarly } from "./linkEarly.ts";
 
 try {
   await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
@@ -34,11 +36,9 @@ async function prepare(job: ProgramJob): Promise<void> {
   if (built !== undefined && isBuilt(first, dirname(built), dirname(job.outfile)) && (await linkBuild(job, "same")))
     return;
   tuneV8ForShortRuns();
-  const { buildService, proveService } = await import("./buildService.ts");
-  const proved = proveService(first, job.name);
-  if (proved !== undefined) return linkProved(job, proved);
+  if (await proveAndLink(job)) return;
   process.stderr.write(`Building and verifying ${relative("", first)}. That is needed once after each edit.\n`);
-  buildService(first);
+  (await import("./buildService.ts")).buildService(first);
   await linkBuild(job, "new");
 }
 
@@ -68,21 +68,30 @@ function linkBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<bool
   return cacheWorker(modules, { ...job, mustBeAnalysed: build === "same", checkApplication, companions });
 }
 
-/** Writes only to the cache. A watcher would take a change of `rewritten/` for another edit, and restart again. */
-async function linkProved(job: ProgramJob, { module, commonjs, ...proof }: ProvedModules): Promise<void> {
-  const { modules: roles, name } = job;
-  const folder = dirname(roles[0] ?? "");
-  const plain = { module: join(folder, "riven-service.mts"), name };
-  await cacheWorker(
-    { roles, rewritten: undefined, plain },
-    {
-      ...job,
-      mustBeAnalysed: false,
-      checkApplication: () => Promise.resolve(applicationAround(folder)),
-      proof: { ...proof, text: module },
-      companions: { [PROVED_MODULES.module]: module, [PROVED_MODULES.commonjs]: commonjs },
-    },
-  );
+/**
+ * Proves a service and links its program, and returns whether it runs plain. This writes only to the cache. A watcher
+ * would take a change of `rewritten/` for another edit, and restart again.
+ */
+async function proveAndLink(job: ProgramJob): Promise<boolean> {
+  const begun = Date.now();
+  const { modules: roles, name, outfile, conditions } = job;
+  const [first = ""] = roles;
+  const plain = { module: join(dirname(first), "riven-service.mts"), name };
+  const modules = { roles, rewritten: undefined, plain };
+  const previous = join(dirname(outfile), PROVED_MODULES.module);
+  const guess = existsSync(previous) && availableParallelism() > 1 ? readFileSync(previous, "utf8") : undefined;
+  await using early =
+    guess === undefined ? undefined : linkEarly(modules, { outfile, conditions, overlay: { [plain.module]: guess } });
+  const proved = (await import("./buildService.ts")).proveService(first, name);
+  if (proved === undefined) return false;
+  const { module, commonjs, inputs } = proved;
+  return cacheWorker(modules, {
+    ...job,
+    mustBeAnalysed: false,
+    checkApplication: () => Promise.resolve(applicationAround(dirname(first))),
+    proof: { begun, inputs, text: module, program: module === guess ? await early?.program : undefined },
+    companions: { [PROVED_MODULES.module]: module, [PROVED_MODULES.commonjs]: commonjs },
+  });
 }
 
 function listsAsPlain(module: string, service: string): boolean {

@@ -1,0 +1,25 @@
+/**
+ * Links the program of a plain service on another core, while this thread proves the service again. The link needs the
+ * module that the proof generates. An edit inside a method seldom changes that, so the previous one serves as a guess.
+ */
+import { once } from "node:events";
+import { extname } from "node:path";
+import { Worker } from "node:worker_threads";
+import type { LinkedProgram } from "../../plugin/link/link.ts";
+import type { linkWorker } from "../../plugin/link/linkWorker.ts";
+
+export interface EarlyLink extends AsyncDisposable {
+  /** Resolves to undefined after a failure, which the ordinary link then reports if the proof has not. */
+  readonly program: Promise<LinkedProgram | undefined>;
+}
+
+export function linkEarly(...workerData: Parameters<typeof linkWorker>): EarlyLink {
+  const thread = new Worker(new URL(`linkThread${extname(import.meta.url)}`, import.meta.url), { workerData });
+  return {
+    program: once(thread, "message").then(
+      ([program]) => program as LinkedProgram,
+      () => undefined,
+    ),
+    [Symbol.asyncDispose]: async () => void (await thread.terminate()),
+  };
+}

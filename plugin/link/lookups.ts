@@ -12,7 +12,7 @@ const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"
  * by changing such a link, and leaves the earlier files in place.
  */
 export function lookupsOfImport(specifier: string, folder: string): readonly string[] {
-  if (isBuiltin(specifier) || isAbsolute(specifier)) return [];
+  if (isBuiltin(specifier) || isAbsolute(specifier) || specifier.startsWith("file:")) return [];
   if (specifier.startsWith(".")) {
     const path = resolve(folder, specifier);
     const stems = /\.[cm]?[jt]sx?$/.test(path) ? [path.replace(/\.\w+$/, "")] : [path, join(path, "index")];

@@ -20,6 +20,8 @@ export function linkEarly(...workerData: Parameters<typeof linkWorker>): EarlyLi
       ([program]) => program as LinkedProgram,
       () => undefined,
     ),
-    [Symbol.asyncDispose]: async () => void (await thread.terminate()),
+    async [Symbol.asyncDispose]() {
+      await thread.terminate();
+    },
   };
 }

@@ -85,7 +85,7 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
   const proved = (await import("./buildService.ts")).proveService(first, name);
   if (proved === undefined) return false;
   const { module, commonjs, inputs } = proved;
-  return cacheWorker(modules, {
+  return await cacheWorker(modules, {
     ...job,
     mustBeAnalysed: false,
     checkApplication: () => Promise.resolve(applicationAround(dirname(first))),

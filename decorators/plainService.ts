@@ -24,13 +24,22 @@ export interface PlainService<Value = unknown> {
   readonly constants: readonly TopLevel<Value>[];
   /** The top-level loggers and metrics. The threads pass their calls to the application's copies. */
   readonly sinks: readonly PlainSink<Value>[];
-  /** The exported classes whose instances keep their prototypes in a copy: immutable values, and errors. */
+  /**
+   * The exported classes whose instances keep their prototypes in a copy: immutable values, and errors. That of a package
+   * is a pair of its namespace and its name, which only the declarations may have.
+   */
   readonly classes: readonly Value[];
   /** Says which other instances may arrive as records. Absent if the project has no classes that matter. */
   readonly records?: Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "inputClasses"> & {
     /** See {@link ProtocolSchema.importedClasses}. */
     readonly imported: readonly Value[];
   };
+}
+
+/** The part of that description which a service on threads also has if it does not run plain. */
+export interface HostedLinks<Value = unknown> extends Pick<PlainService<Value>, "classes"> {
+  /** The name of a sink within a record has dots. Only a thread knows `copies`, which are the components' variables. */
+  readonly sinks: readonly (PlainSink<Value> & { readonly copies?: readonly TopLevel<Value>[] })[];
 }
 
 export interface PlainParameter extends NamedSchema {

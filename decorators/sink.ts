@@ -50,16 +50,25 @@ const MAX_DEPTH = 100;
 export function sink<T extends object>(target: T | null | undefined): Sink<T> {
   const wrapper = wrap(target, undefined) as Sink<T>;
   const sinks = (ambient.sinks ??= []);
-  if (sinks.length < MOST_LISTED) sinks.push({ module: callerFile(sink), sink: new WeakRef(wrapper) });
+  // The verifier denies a hosted constructor weak references.
+  if (ambient.scope === globalThis && sinks.length < MOST_LISTED)
+    sinks.push({ module: callerFile(sink), sink: new WeakRef(wrapper) });
   return wrapper;
 }
 
 /** The list lets a service's threads find the sinks that no module exports. A constructor may create any number. */
 const MOST_LISTED = 1000;
 
-/** Lets another object take all uses of a sink. */
-export function redirectSink(wrapper: object, replacement: object): void {
-  Reflect.set(wrapper, REPLACEMENT, replacement);
+type Replacement = (...args: unknown[]) => unknown;
+
+/** Lets another object take all uses of a sink, and of those that the top of a module has derived from it. */
+export function redirectSink(wrapper: object, findReplacement: () => object | undefined): void {
+  Reflect.set(wrapper, REPLACEMENT, findReplacement);
+}
+
+/** Wraps an object as `sink` does, without listing it. */
+export function unlistedSink(target: object): object {
+  return wrap(target, undefined) as object;
 }
 
 /** Returns the object behind a sink. */
@@ -84,7 +93,7 @@ let refusals = 0;
 /** Counts the calls of sinks that have not returned yet. */
 let openCalls = 0;
 
-function wrap(target: unknown, receiver: unknown): unknown {
+function wrap(target: unknown, receiver: unknown, findReplacement?: () => unknown): unknown {
   const attempt = (use: (object: object) => unknown): unknown => {
     if (Object(target) !== target || ambient.mutesSinks === true) return undefined;
     // Its timers, promises and inputs are not the node's.
@@ -117,22 +126,29 @@ function wrap(target: unknown, receiver: unknown): unknown {
     if (refusals !== before) throw new CallbackRefusal();
     return result;
   };
-  let replacement: ((...args: unknown[]) => unknown) | undefined;
-  return new Proxy((...args: unknown[]) => replacement?.(...args) ?? wrap(apply(args), undefined), {
+  const replaced = (): Replacement | undefined => findReplacement?.() as Replacement | undefined;
+  // `const ok = requests.labels("ok")` runs before the redirection. Each use repeats it, because a message may be undone.
+  const derive = (result: unknown, owner: unknown, repeat: (replacement: Replacement) => unknown): unknown => {
+    const again = (replacement = replaced()): unknown => replacement && repeat(replacement);
+    return wrap(result, owner, ambient.scope === globalThis ? again : undefined);
+  };
+  const call = (...args: unknown[]): unknown =>
+    replaced()?.(...args) ?? derive(apply(args), undefined, (replacement) => replacement(...args));
+  return new Proxy(call, {
     get(_, name): unknown {
+      const replacement = replaced();
       if (replacement !== undefined) return Reflect.get(replacement, name);
       if (name === TARGET) return target;
       if (name === Symbol.toPrimitive) return () => "[sink]";
       // With `then`, a sink would pass for a promise.
       if (typeof name === "symbol" || name === "then") return undefined;
-      return wrap(
-        attempt((object) => Reflect.get(object, name)),
-        target,
-      );
+      const read = (object: object): unknown => Reflect.get(object, name);
+      return derive(attempt(read), target, read);
     },
     has: (wrapper, name) => name === TARGET || name in wrapper,
     set(_, name, value) {
-      if (name === REPLACEMENT) replacement = value as typeof replacement;
+      const replacement = name === REPLACEMENT ? undefined : replaced();
+      if (name === REPLACEMENT) findReplacement = value as typeof findReplacement;
       else if (replacement !== undefined) Reflect.set(replacement, name, value);
       else attempt((object) => Reflect.set(object, name, copy(value)));
       return true;

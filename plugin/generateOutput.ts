@@ -8,6 +8,7 @@ import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import { emitManifest, identifyInputs, runsUnlistedCode } from "./emit/emitManifest.ts";
 import { emitThreadsOnly } from "./emit/emitServices.ts";
+import { findHostedLinks } from "./emit/hostedLinks.ts";
 import { listParts } from "./emit/listParts.ts";
 import { ProgramSources } from "./emit/source/sources.ts";
 import { packageImports } from "./emit/packageImports.ts";
@@ -89,7 +90,10 @@ function emitOnlyPlain(open: OpenProject, protocol: Protocol, services: readonly
 function emit(open: OpenProject, { protocol, rewrite, schema, plain }: Subject, options: CompileOptions): Emitted {
   const timed = timer(options);
   const { folder, ending, viaPackage } = importContextOf(open);
-  const parts = listParts(protocol, rewrite, schema, new ProgramSources(open));
+  const sources = new ProgramSources(open);
+  const hosted = rewrite.roles.length === 0 ? [] : findHostedLinks(open, protocol, plain, sources);
+  const hasSinks = hosted.some(({ sinks }) => sinks.length > 0);
+  const parts = listParts(protocol, rewrite, schema, sources, hasSinks);
   const inputs = identifyInputs(open, protocol, folder, parts, plain);
   let files = timed("emitComponents", () =>
     emitComponents(open, protocol, rewrite, {
@@ -98,6 +102,7 @@ function emit(open: OpenProject, { protocol, rewrite, schema, plain }: Subject, 
       viaPackage,
       schema,
       plain,
+      hosted,
       builtFrom: inputs?.sources,
       messages: digestMessageTypes(schema),
       checksOwnership: options.forceUnsafe !== true,

@@ -65,6 +65,7 @@ export { Relay } from "./tcp/relay/relay.ts";
 export { clone, printable } from "./state/plainView.ts";
 export { mergeShares, shareOf } from "./wire/routing/shares.ts";
 export { ownerOf } from "./wire/routing/ownerOf.ts";
+export { dataOfError } from "./system/errors.ts";
 export { withRoutesOf } from "./threads/selectService.ts";
 export { evaluateKey } from "./system/plainSystem.ts";
 export { partitionOf } from "./wire/routing/partitionOf.ts";

@@ -7,6 +7,8 @@ import type { ProvedService } from "../model/serviceVerdict.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { assertListed, emitConstants } from "./emitConstants.ts";
+import { emitHosted } from "./emitHosted.ts";
+import type { FoundLinks } from "./hostedLinks.ts";
 import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
@@ -38,6 +40,7 @@ import { emitFront } from "./emitFront.ts";
  * @param options.schema Written to `schema.ts` and exported from `index.ts`.
  * @param options.builtFrom Written to `schema.ts`.
  * @param options.plain Written to `service.ts`.
+ * @param options.hosted Written to `service.ts` and `hosted.ts`.
  * @throws EmissionError when the source prevents emission, for example because a role is not exported.
  */
 export function emitComponents(
@@ -54,11 +57,12 @@ export function emitComponents(
     readonly builtFrom?: BuiltSources | undefined;
     readonly viaPackage?: ViaPackage;
     readonly plain?: readonly ProvedService[];
+    readonly hosted?: readonly FoundLinks[];
   },
 ): readonly EmittedFile[] {
   const folder = options.folder.replace(/\/+$/, "");
   const ending = importEnding(protocol, options.ending ?? ".ts");
-  const { viaPackage = (name) => name } = options;
+  const { viaPackage = (name) => name, hosted = [] } = options;
   const sources = new ProgramSources(open);
   const classes = outputClasses(protocol, rewrite, folder, sources);
   const analysis = analyseProject(open);
@@ -108,6 +112,7 @@ export function emitComponents(
     "routing",
     ...(options.schema === undefined ? [] : ["schema"]),
     ...(constants.length === 0 ? [] : ["constants"]),
+    ...(hosted.length === 0 ? [] : ["hosted"]),
   ];
   const inputs = options.schema && chooseInputClasses(open, roleClasses, options.schema, sources);
   const hasServices = options.schema !== undefined && services.length > 0;
@@ -117,13 +122,14 @@ export function emitComponents(
     if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
     const exported = constants.filter(({ isExported }) => isExported);
     const plain = { services: options.plain ?? [], root: open.root };
-    return emitServices(protocol, { constants: exported, errors, inputs, plain }, context);
+    return emitServices(protocol, { constants: exported, errors, inputs, plain, hosted }, context);
   };
   return [
     ...(hasServices ? [emitForServices()] : []),
     ...fronts,
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
+    ...(hosted.length === 0 ? [] : [emitHosted(protocol, { services: hosted, root: open.root }, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
     ...(options.schema === undefined
       ? []

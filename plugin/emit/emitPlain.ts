@@ -37,12 +37,20 @@ function withReferences(name: string, service: PlainService<ModuleExport>, refer
     role: link(service.role, name),
     constants: service.constants.map(linkVariable),
     sinks: service.sinks.map(linkVariable),
-    classes: service.classes.map((value) => link(value)),
+    classes: service.classes.map((value) => printClass(value, refer)),
   };
 }
 
+/** A named import would keep the module from loading if only the declarations of the package have that name. */
+export function printClass(value: ModuleExport, refer: Refer): Expression {
+  if (value.package === undefined) return new Expression(refer(value, localNameOf(value)));
+  const words = value.package.match(/[a-z\d]+/gi) ?? [];
+  const local = `errorsOf${words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join("")}`;
+  return new Expression(`[${refer({ ...value, name: "*" }, local)}, ${JSON.stringify(value.name)}]`);
+}
+
 /** A module may export a value under any string. */
-function localNameOf({ name }: ModuleExport): string {
+export function localNameOf({ name }: ModuleExport): string {
   return name !== "default" && printPropertyName(name) === name ? name : "imported";
 }
 

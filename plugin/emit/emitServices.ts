@@ -11,7 +11,9 @@ import type { ProvedService } from "../model/serviceVerdict.ts";
 import type { Span } from "../model/span.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
+import { printHosted } from "./emitHosted.ts";
 import { printPlainServices } from "./emitPlain.ts";
+import type { FoundLinks } from "./hostedLinks.ts";
 import { hasJournals } from "./listParts.ts";
 import { exportedName, printInputClasses, type InputClasses } from "./inputClasses.ts";
 import { filesOf, originalRole, outputExtension, type OutputContext } from "./outputClasses.ts";
@@ -30,6 +32,7 @@ interface Content {
   /** Present under `experimentalDecorators`. */
   readonly inputs: InputClasses | undefined;
   readonly plain: PlainContent;
+  readonly hosted: readonly FoundLinks[];
 }
 
 export interface PlainContent {
@@ -46,7 +49,7 @@ const SUMMARY = [["What `service()` needs in order to call the partitions."]];
  */
 export function emitServices(
   protocol: Protocol,
-  { constants, errors, inputs, plain }: Content,
+  { constants, errors, inputs, plain, hosted }: Content,
   context: OutputContext & { readonly loading: Loading },
 ): EmittedFile {
   const { folder, sources } = context;
@@ -82,6 +85,9 @@ export function emitServices(
       ? []
       : ["  constants: [", ...constantEntries.map((entry) => `    ${entry},`), "  ],"]),
     ...(hasJournals(protocol, sources) ? ["  hasJournals: true,"] : []),
+    ...(hosted.length === 0
+      ? []
+      : [`  hosted: ${printHosted({ services: hosted, root: plain.root }, imports, [], "  ")},`]),
     "  routing,",
     `  ${schema},`,
     "  sources: schema.sources,",

@@ -18,6 +18,7 @@ export function listParts(
   rewrite: Rewrite,
   schema: ProtocolSchema | undefined,
   sources: ProgramSources,
+  hasServiceWithSinks = false,
 ): readonly PartName[] | undefined {
   const servers = protocol.roles.filter(({ external }) => !external);
   if (rewrite.roles.length === 0 || schema === undefined) return undefined;
@@ -39,7 +40,9 @@ export function listParts(
     membrane: stores || components.some(({ partitioning }) => partitioning?.replication?.borrowing !== undefined),
     durable: stores,
     coordination: components.some(needsCoordination),
-    service: Object.values(schema.roles).some((role) => role.emits === true || handlesOf(role).length > 0),
+    service:
+      hasServiceWithSinks ||
+      Object.values(schema.roles).some((role) => role.emits === true || handlesOf(role).length > 0),
     // An application validates its own calls, but no other messages.
     validation:
       asksApplication ||

@@ -10,6 +10,7 @@ import type { ModuleConstant } from "../state/constants/moduleConstant.ts";
 import type { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { DeployedReplication, SealedColumns } from "./coordinationLayout.ts";
 import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
+import type { HostedLinks } from "../../decorators/plainService.ts";
 import type { Packing } from "./packing.ts";
 import type { ErrorClasses } from "./errors.ts";
 import type { SenderRules } from "./senderRules.ts";
@@ -143,6 +144,8 @@ export interface Deployment {
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
   readonly rules: SenderRules;
+  /** See {@link RewrittenSystem.sinks}. */
+  readonly sinks: HostedLinks["sinks"];
   /** See {@link RewrittenSystem.packing}. */
   readonly packing: Packing | undefined;
   /** The number of nodes of each external role whose entry has no `nodes`. */

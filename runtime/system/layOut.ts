@@ -75,6 +75,7 @@ export function layOut(input: LayoutInput): Deployment {
     schema,
     rules: senderRulesOf(classTestsOf(schema)),
     packing: rewritten?.packing,
+    sinks: rewritten?.sinks ?? [],
     clients,
     table,
     version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
@@ -257,7 +258,8 @@ function deployAsk(
     deadline: milliseconds,
     findProblem,
     errors,
-    packing: rewritten?.packing,
+    // The analysis of hosted code relies on what errors.ts keeps of a port's error.
+    packing: isOfApplication && rewritten?.packing?.isHosted === true ? undefined : rewritten?.packing,
     rules,
     threadRules: { ...rules, attaches: true },
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,

@@ -8,10 +8,19 @@
  */
 import { deserialize, serialize } from "node:v8";
 import { types } from "node:util";
+import { ambient, HIDDEN } from "../../decorators/ambient.ts";
 import type { AnyClass } from "../../decorators/binding.ts";
 import { BUILT_IN_ERRORS } from "../../decorators/conventions.ts";
-import { classTestsOf } from "../wire/codec/payloadRules.ts";
-import { classNameOf, classOf, hasToJson, isObject, MAX_NESTING } from "../wire/codec/plainData.ts";
+import { classTestsOf, type ClassTests } from "../wire/codec/payloadRules.ts";
+import {
+  admitsRecord,
+  classNameOf,
+  classOf,
+  hasToJson,
+  isObject,
+  kindOf,
+  MAX_NESTING,
+} from "../wire/codec/plainData.ts";
 import { describeError } from "./errors.ts";
 
 /** A value as a part of a payload. */
@@ -27,18 +36,24 @@ type Unknown = "refuse" | "omit" | "flatten";
 type Instance = readonly [record: object, classIndex: number, hidden: readonly string[]];
 
 export class Packing {
+  /** Values may then hold views of the state, and the analysis does not expect the getters of an error to run. */
+  readonly isHosted: boolean;
   readonly #prototypes: readonly object[];
   readonly #indexes: ReadonlyMap<unknown, number>;
-  readonly #hides = classTestsOf(undefined).hides;
+  readonly #ofPackages: ReadonlySet<unknown>;
+  readonly #tests: ClassTests;
 
-  /** @param classes Equal lists on both threads. */
-  constructor(classes: readonly unknown[]) {
-    // The declarations of a package may name a class that it does not export.
-    const all = [Error, AggregateError, ...BUILT_IN_ERRORS, ...classes].map(
-      (target) => (target as AnyClass | undefined)?.prototype ?? {},
-    );
+  /**
+   * @param classes Equal lists on both threads; see `PlainService.classes`.
+   * @param hosted The tests of a hosted service's schema.
+   */
+  constructor(classes: readonly unknown[], hosted?: ClassTests) {
+    const all = [Error, AggregateError, ...BUILT_IN_ERRORS, ...classes].map(prototypeOf);
+    this.isHosted = hosted !== undefined;
+    this.#tests = hosted ?? classTestsOf(undefined);
+    this.#ofPackages = new Set(classes.filter(Array.isArray).flatMap((named) => findInPackage(named)?.prototype ?? []));
     this.#prototypes = all;
-    this.#indexes = new Map(all.map((prototype, index) => [prototype, index]));
+    this.#indexes = new Map(all.map((prototype) => [prototype, all.indexOf(prototype)]));
   }
 
   wrap(value: unknown): Wrapped {
@@ -74,6 +89,7 @@ export class Packing {
       const index = this.#indexes.get(prototype);
       if (index !== undefined) instances.push([remember({}), index, []]);
       else if (prototype?.constructor === Object || prototype === undefined) remember({});
+      else if (this.isHosted && kindOf(value) === "record" && admitsRecord(value, this.#tests.isPlain)) remember({});
       else if (mode !== "flatten") return leaveOut(`An instance of ${classNameOf(prototype)}`, mode);
       else if (hasToJson(value)) return remember(copy((value as Date).toJSON(), "omit"));
       else remember({});
@@ -92,7 +108,7 @@ export class Packing {
       }
       return record;
     };
-    return serialize([copy(root, unknown), instances]);
+    return serialize([copy(this.isHosted ? (ambient.plainView?.(root) ?? root) : root, unknown), instances]);
   }
 
   unpack(packed: Uint8Array): unknown {
@@ -114,8 +130,11 @@ export class Packing {
     while (known !== null && !this.#indexes.has(known)) known = Reflect.getPrototypeOf(known);
     const described = describeError(error);
     const properties = new Map<string, unknown>(Object.entries({ ...described, stack: error.stack }));
-    for (const name of Object.getOwnPropertyNames(error)) properties.set(name, Reflect.get(error, name));
-    const showsData = known === own || !(hasToJson(error) || this.#hides(own));
+    const runsGetters = !this.isHosted || this.#ofPackages.has(own);
+    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(error)))
+      if (!name.startsWith(HIDDEN) && (runsGetters || "value" in property))
+        properties.set(name, Reflect.get(error, name));
+    const showsData = known === own || !(hasToJson(error) || this.#tests.hides(own));
     const enumerable = new Set(Object.keys(error).filter((name) => name !== "stack"));
     const isShown = (name: string): boolean => enumerable.has(name) && (showsData || name in described);
     return [this.#indexes.get(known) ?? 0, [...properties.keys()].filter((name) => !isShown(name)), properties];
@@ -130,6 +149,19 @@ export class Packing {
       if (this.#holdsInstance(part, depth + 1)) return true;
     return false;
   }
+}
+
+/** A class that its package lacks stands for `Error`. */
+function prototypeOf(target: unknown): object {
+  return (
+    (Array.isArray(target) ? findInPackage(target) : (target as AnyClass | undefined))?.prototype ?? Error.prototype
+  );
+}
+
+/** Node finds only some names of a CommonJS module, which is itself the default export. */
+function findInPackage([namespace, name]: readonly unknown[]): AnyClass | undefined {
+  const read = (owner: unknown, key: unknown): unknown => Reflect.get(Object(owner) as object, String(key));
+  return (read(namespace, name) ?? read(read(namespace, "default"), name)) as AnyClass | undefined;
 }
 
 function isLeaf(value: object): boolean {

@@ -4,6 +4,7 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import type { BuiltSources, ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import type { ExternalEvent, Snapshot } from "../../decorators/snapshot.ts";
 import type { RoutingTable } from "../wire/routing/routingTable.ts";
+import type { HostedLinks } from "../../decorators/plainService.ts";
 import type { Packing } from "./packing.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 
@@ -144,6 +145,10 @@ export interface RewrittenSystem {
   readonly errors?: { readonly [name: string]: { readonly prototype: object } };
   /** Present for a service on threads. It copies errors, and the instances that keep their classes. @internal */
   readonly packing?: Packing | undefined;
+  /** The sinks and the error classes of the services that do not run plain. Only `service` uses them. */
+  readonly hosted?: { readonly [service: string]: HostedLinks };
+  /** Those of the service that has been started. @internal */
+  readonly sinks?: HostedLinks["sinks"];
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */
   readonly schema?: ProtocolSchema;

@@ -91,7 +91,9 @@ export class ApplicationObjects implements ApplicationPort {
     const { target } = use;
     const { service, packing } = this.#options;
     const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
-    return packing.wrap(await this.#call(object, use));
+    const data = await this.#call(object, use);
+    // The analysis of hosted code takes the result for plain data, which the codec then requires.
+    return packing.isHosted ? { data } : packing.wrap(data);
   }
 
   set({ target, path, values }: ObjectUse): void {

@@ -1,4 +1,4 @@
-/** Finds the application's copies of a plain service's sinks, which receive the calls that the threads make on theirs. */
+/** Finds the application's copies of a service's sinks, which receive the calls that the threads make on theirs. */
 import { dirname, resolve } from "node:path";
 import { ambient } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
@@ -10,10 +10,15 @@ import { pathOfModule } from "../system/requireCurrent.ts";
 export function findSink({ name, file, value, beside, site }: PlainSink<unknown>, role: RoleClass): unknown {
   if (beside === undefined) return value;
   // A bundle has only one module, but its plugin has recorded the variables of each.
-  const recorded = ambient.modules?.scopes.get(beside as object)?.find((scope) => scope.has(name));
+  const [variable = "", ...members] = name.split(".");
+  const scope = ambient.modules?.scopes.get(beside as object)?.find((candidate) => candidate.has(variable));
+  const recorded = members.reduce(
+    (owner, key): unknown => Reflect.get(Object(owner) as object, key),
+    scope?.get(variable),
+  );
   const stem = resolve(dirname(pathOfModule(moduleOfRole(role))), site?.module ?? "");
   const created = ambient.sinks?.filter(({ module }) => pathOfModule(module).replace(/\.\w+$/, "") === stem);
-  const found = recorded?.get(name) ?? created?.[site?.index ?? 0]?.sink.deref();
+  const found = recorded ?? created?.[site?.index ?? 0]?.sink.deref();
   if (found !== undefined) return found;
   throw new Error(`The threads of ${role.name} cannot pass their calls to the sink ${name}. Export it from ${file}.`);
 }

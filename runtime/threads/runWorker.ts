@@ -23,7 +23,7 @@ import { noteActivity } from "./activity.ts";
 import { describeBuiltIns } from "./describeBuiltIns.ts";
 import { Backlogs } from "./backlogs.ts";
 import { RemoteCauses } from "./remoteCauses.ts";
-import { withRoutesOf } from "./selectService.ts";
+import { selectHosted, withRoutesOf } from "./selectService.ts";
 import { instancesOfWorker } from "./threadLinks.ts";
 import { ThreadTransport } from "./threadTransport.ts";
 import type {
@@ -116,7 +116,7 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
 }
 
 function deployCopy(data: SystemData, { modules, rewritten: built, parts }: LinkedWorker): Deployment {
-  const { name, checkOwnership, buffers, isRewritten, partitions } = data;
+  const { name, checkOwnership, buffers, isRewritten, isHostedService, partitions } = data;
   for (const bytes of buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
   const schema = { ...data.schema, importedClasses: built?.schema?.importedClasses };
   const members = data.members.map((nodes) => {
@@ -125,7 +125,8 @@ function deployCopy(data: SystemData, { modules, rewritten: built, parts }: Link
     return { ...nodes, roleClass };
   });
   const roles = members.map(({ role }) => role);
-  const rewritten = isRewritten ? built && withRoutesOf(built, roles) : undefined;
+  const selected = built && (isHostedService ? selectHosted(built, name) : withRoutesOf(built, roles));
+  const rewritten = isRewritten ? selected : undefined;
   const system = { name, checkOwnership, roles: [] };
   const { validation } = parts;
   return { ...layOut({ system, members, clients: 1, rewritten, schema, partitions, validation }), isOnThread: true };

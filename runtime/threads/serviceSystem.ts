@@ -11,7 +11,7 @@ import { defaultIds } from "../system/systemNodes.ts";
 import type { Log } from "../wire/log.ts";
 import { ApplicationObjects } from "./applicationObjects.ts";
 import { findSink } from "./findSinks.ts";
-import { withRoutesOf } from "./selectService.ts";
+import { selectHosted } from "./selectService.ts";
 import { converterOf, plainCall, sendingHandles, type CallContext, type ServiceCall } from "./sendArguments.ts";
 import { asRewrite, nameOfService } from "./serviceMethods.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
@@ -29,10 +29,10 @@ export interface ServiceSystem {
 export function rewriteOf(role: NodeClass, built: BuiltServices): RewrittenSystem {
   const name = nameOfService(role);
   const plain = built.plain?.[name];
-  const described = plain === undefined ? withRoutesOf(asRewrite(built), [name]) : describePlain(plain);
-  const { schema, roles = [role] } = described;
+  const described = plain === undefined ? selectHosted(asRewrite(built), name) : describePlain(plain);
+  const { schema, roles = [role], sinks = plain?.sinks ?? [] } = described;
   const own = schema?.roles[name];
-  const objects = [...(own === undefined ? [] : handlesOf(own)), ...(plain?.sinks ?? []), ...(plain?.ports ?? [])];
+  const objects = [...(own === undefined ? [] : handlesOf(own)), ...sinks, ...(plain?.ports ?? [])];
   const emits = plain === undefined ? own?.emits === true : isEmitter(role);
   const callsBack = emits || objects.length > 0;
   // This thread has no loader, so it compares only the constants that are exported.
@@ -44,14 +44,14 @@ export function rewriteOf(role: NodeClass, built: BuiltServices): RewrittenSyste
 export function describeService(
   role: NodeClass,
   built: BuiltServices,
-  { schema, packing = new Packing([]) }: RewrittenSystem,
+  { schema, packing = new Packing([]), sinks: hostedSinks = [] }: RewrittenSystem,
   { args = [], ports, log, partitions }: ThreadOptions & { readonly log: Log; readonly partitions: number },
 ): ServiceSystem {
   const name = nameOfService(role);
   const [plain, own, ids] = [built.plain?.[name], schema?.roles[name], defaultIds(name, 1)];
   requireFactories(plain?.ports ?? [], ports);
   const emitter = isEmitter(role) ? new EventEmitter() : undefined;
-  const sinks = plain?.sinks.map((sink) => findSink(sink, role)) ?? [];
+  const sinks = (plain?.sinks ?? hostedSinks).map((sink) => findSink(sink, role));
   const service = { role: name, id: ids[0] ?? "" };
   const application = new ApplicationObjects({ service, emitter, sinks, ports, packing, log });
   const context: CallContext = { objects: application, packing, definitions: schema?.definitions ?? {}, partitions };

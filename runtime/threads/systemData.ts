@@ -22,7 +22,9 @@ export function systemDataOf(deployment: Deployment, { partitions }: Membership)
   const { name, checkOwnership = true } = system;
   // A class cannot be copied. A worker finds these in its own copy of the program.
   const types = { ...(schema as ProtocolSchema), importedClasses: undefined };
-  return { name, checkOwnership, members, buffers: buffersIn(members), schema: types, isRewritten, partitions };
+  const isHostedService = deployment.packing?.isHosted === true;
+  const buffers = buffersIn(members);
+  return { name, checkOwnership, members, buffers, schema: types, isRewritten, isHostedService, partitions };
 }
 
 /** The copy of an instance would silently lose its class. */

@@ -14,6 +14,8 @@ export interface SystemData extends Required<Pick<SystemDefinition, "name" | "ch
   readonly buffers: readonly Uint8Array[];
   readonly schema: ProtocolSchema;
   readonly isRewritten: boolean;
+  /** `service` has started it, and it does not run plain. */
+  readonly isHostedService: boolean;
   readonly partitions: number | undefined;
 }
 

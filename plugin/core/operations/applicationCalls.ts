@@ -13,13 +13,14 @@
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import type { Term } from "../../model/term.ts";
 import { applicationFunction } from "../domain/declaredTypes.ts";
+import type { HeapObject } from "../domain/heap.ts";
 import { pointerTo } from "../domain/types.ts";
-import type { Callee, Value } from "../domain/values.ts";
+import type { Callee, LocalObject, Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { contentsOf, unencodable } from "../memory/observe.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { arrayOf } from "./iteration.ts";
-import { unanalysed } from "./operators.ts";
+import { objectsOf, unanalysed } from "./operators.ts";
 import { awaitReply, encoded } from "./rivenCalls.ts";
 
 /** Returns the `emit` of the model of `EventEmitter`. The host supplies it, to the node alone and after its construction. */
@@ -43,6 +44,19 @@ function refuseInConstructor(run: Activation, what: string, operands: readonly V
 
 const RESULT_OF_EMIT = { what: "the result of `emit`, which depends on the application's listeners", fix: "drop it" };
 
+/**
+ * Describes the parts of an argument that no thread can receive. An argument may be a built-in error, with others as its
+ * causes: those have no code, and the copy only reads them.
+ */
+function uncopyableIn(run: Activation, value: Value): readonly string[] {
+  const { locals, objects } = contentsOf(run, value);
+  const isBuiltInError = (object: LocalObject | HeapObject): boolean =>
+    typeof object.prototype === "string" && object.prototype.endsWith("Error");
+  const roots = objectsOf(run, value);
+  const isError = roots.length > 0 && roots.every(isBuiltInError);
+  return [...locals, ...objects].flatMap((part) => (isError && isBuiltInError(part) ? [] : (unencodable(part) ?? [])));
+}
+
 /** @param id The term of the function, which stands for the receiver. */
 export function callApplication(
   run: Activation,
@@ -53,8 +67,7 @@ export function callApplication(
   const given = allArguments(args);
   if (run.phase !== "handler") return refuseInConstructor(run, "a call of a handle", given);
   const list = "spread" in args ? args.spread : arrayOf(run, args, "arguments");
-  const { locals, objects } = contentsOf(run, list);
-  const part = [...locals, ...objects].map(unencodable).find((found) => found !== undefined);
+  const part = given.flatMap((value) => uncopyableIn(run, value))[0];
   if (part !== undefined) {
     const subject = result === "event" ? "an event" : "a call of a handle";
     return unanalysed(run, { what: `${subject} that may carry ${part}`, fix: "pass only plain data" }, given);

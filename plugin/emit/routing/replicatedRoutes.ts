@@ -1,5 +1,5 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
-import { APPLICATION_PORT, SERVICE_CLIENT } from "../../../decorators/conventions.ts";
+import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Component, ReplicatedHandler, Replication, SealedColumn } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -60,12 +60,10 @@ export function printReplicated(role: Role, { partitioning }: Component, handler
   return [`${label}: ${properties.length === 0 ? "{}" : printObject(properties)}`];
 }
 
-/** The events and the calls of handles all become two messages. A round may send them only once for each entry. */
+/** The events and the calls of handles all become messages to the application's port, which every partition sends. */
 function sendsAtRunTime({ isService }: Role, sends: ReplicatedHandler["sends"]): ReplicatedHandler["sends"] {
-  const others = Object.entries(sends).filter(([message]) => !message.startsWith(`${SERVICE_CLIENT}.`));
-  if (isService !== true || others.length === Object.keys(sends).length) return sends;
-  const each = { kind: "each" } as const;
-  return { ...Object.fromEntries(others), [`${APPLICATION_PORT}.tell`]: each, [`${APPLICATION_PORT}.ask`]: each };
+  if (isService !== true) return sends;
+  return Object.fromEntries(Object.entries(sends).filter(([message]) => !message.startsWith(`${SERVICE_CLIENT}.`)));
 }
 
 /**

@@ -185,6 +185,13 @@ function assertNoSink(item: ModuleItem, { sources }: SliceScope): void {
   const value = unwrapped(item.initializer);
   if (!ts.isCallExpression(value) || sources.libraryName(value.expression) !== "sink") return;
   const name = item.name.getText();
+  const symbol = sources.checker.getSymbolAtLocation(item.name);
+  // `const audit = log.child(…)` may change `log`, so a copy of the one needs a copy of the other.
+  if (symbol !== undefined && sources.exportName(symbol, item.getSourceFile(), true) !== undefined)
+    throw new EmissionError(`a component cannot have its own copy of \`${name}\``, sources.spanOf(item.name), {
+      label: "each component would create this object again",
+      help: `export the top-level constants that use \`${name}\`, or share an object with it.`,
+    });
   throw new EmissionError(`the sink \`${name}\` is not exported`, sources.spanOf(item.name), {
     label: "each component would create this object again",
     help: `export \`${name}\`, so that the components import it.`,

@@ -43,6 +43,19 @@ export function exportOf(declaration: ts.Node, checker: ts.TypeChecker): ModuleE
   return name === undefined ? undefined : { name, path: file.fileName };
 }
 
+export function topLevelCalls(source: ts.SourceFile): readonly ts.CallExpression[] {
+  const isLoaded = (node: ts.Node): boolean =>
+    !ts.isFunctionLike(node) && (!ts.isPropertyDeclaration(node) || isStatic(node));
+  return nodesIn(source, isLoaded).filter(ts.isCallExpression);
+}
+
+/** See `PlainSink.site`. */
+export function moduleOfSite(source: ts.SourceFile, service: ts.Node): string {
+  return posix
+    .relative(posix.dirname(service.getSourceFile().fileName), source.fileName)
+    .replace(/\.[cm]?[jt]sx?$/, "");
+}
+
 /** Tests for an instance of a class of the project. */
 export function isInstance({ kind, cells, declared }: AbstractObject): boolean {
   return (
@@ -228,12 +241,9 @@ export class TopLevels {
   #addSink(variable: Variable): void {
     const { declaration, name, values } = variable;
     const source = declaration.getSourceFile();
-    const calls = nodesIn(
-      source,
-      (node) => !ts.isFunctionLike(node) && (!ts.isPropertyDeclaration(node) || isStatic(node)),
-    )
-      .filter(ts.isCallExpression)
-      .filter(({ expression }) => this.facts.libraryNameOf(expression) === "riven:.sink");
+    const calls = topLevelCalls(source).filter(
+      ({ expression }) => this.facts.libraryNameOf(expression) === "riven:.sink",
+    );
     const index = calls.findIndex(
       (call) =>
         ts.isVariableDeclaration(declaration) && declaration.initializer && unwrapped(declaration.initializer) === call,
@@ -250,9 +260,7 @@ export class TopLevels {
         },
       );
     const located = this.#locate(variable);
-    const module = posix
-      .relative(posix.dirname(this.facts.service.node.getSourceFile().fileName), source.fileName)
-      .replace(/\.[cm]?[jt]sx?$/, "");
+    const module = moduleOfSite(source, this.facts.service.node);
     if (located !== undefined) this.sinks.push({ ...located, ...(located.beside && { site: { module, index } }) });
   }
 

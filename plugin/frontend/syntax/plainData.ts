@@ -312,10 +312,13 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   return search(type, at, here, declaration, walk);
 }
 
+export function isSinkType(type: ts.Type): boolean {
+  return type.isIntersection() && type.getProperties().some(({ name }) => name.startsWith("__@IS_SINK@"));
+}
+
 /** Tests for the result of `sink`, or for the logger of NestJS, which the runtime wraps itself. */
 function isSink(type: Type): boolean {
-  if (type.isIntersection())
-    return type.getProperties().some((property) => property.getName().startsWith("__@IS_SINK@"));
+  if (type.isIntersection()) return isSinkType(type.compilerType);
   const isOfNest = (node: Node): boolean => node.getSourceFile().getFilePath().includes("/@nestjs/common/");
   const symbol = type.getSymbol();
   return symbol?.getName() === "Logger" && symbol.getDeclarations().some(isOfNest);

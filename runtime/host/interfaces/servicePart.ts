@@ -18,7 +18,7 @@ export type ServicePart = (host: ServiceHost) => ServiceAdapter;
 export interface ServiceHost {
   readonly deployment: Deployment;
   readonly instance: DeployedInstance;
-  readonly outbox: MessageSender;
+  readonly outbox: MessageSender & { readonly isOpen: boolean };
   readonly references: References;
   readonly open: OpenHandlers | undefined;
   /** Returns the cause of the running activation. */

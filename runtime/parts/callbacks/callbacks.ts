@@ -24,6 +24,7 @@ import { PORT_NODE } from "../../system/systemNodes.ts";
 import { targetOf } from "../../system/targets.ts";
 import { inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
 import type { Cause } from "../../wire/cause.ts";
+import { MAX_PAYLOAD_BYTES } from "../../wire/message.ts";
 
 const RELEASES_PER_MESSAGE = 10_000;
 const OWNER = Symbol("riven.handle");
@@ -100,14 +101,21 @@ export class Callbacks {
    */
   sinkAt(target: number, path: readonly string[] = [], root: object = {}): object {
     const post = (kind: "tell" | "set", at: readonly string[], values: readonly unknown[], result?: number): void => {
-      try {
+      this.#reporting(() => {
         const packed = this.packing.pack(values, "flatten");
-        this.#post(kind, { target, path: at, values: { packed }, ...(result !== undefined && { result }) });
-      } catch (error) {
-        this.#host.report(error);
-      }
+        // The outbox would fail the activation.
+        if (packed.length > MAX_PAYLOAD_BYTES / 2) throw new RangeError("A sink's arguments are too large to be sent.");
+        const use = { target, path: at, values: { packed }, ...(result !== undefined && { result }) };
+        // A hosted activation cannot begin within other work of the host, such as the check of a loan.
+        const mustWait = this.packing.isHosted && this.#early === undefined && !this.#host.outbox.isOpen;
+        if (mustWait) inEmptyContext(() => nextTurn(() => this.#reporting(() => this.#post(kind, use))));
+        else this.#post(kind, use);
+      });
     };
     const call = (...values: readonly unknown[]): object => {
+      // The copy of `log.info.bind(log)` would lack its receiver.
+      if (path.at(-1) === "bind" && values.length === 1 && typeof values[0] === "function")
+        return this.sinkAt(target, path.slice(0, -1), root);
       const { deployment, instance } = this.#host;
       const [result, holder] = [-(++this.#results * deployment.instances.length + instance.number), {}];
       post("tell", path, values, result);
@@ -127,6 +135,14 @@ export class Callbacks {
   sinkMethod(target: number, name: string): (...values: readonly unknown[]) => void {
     return (...values) =>
       this.#post("tell", { target, path: [name], values: { packed: this.packing.pack(values, "flatten") } });
+  }
+
+  #reporting(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#host.report(error);
+    }
   }
 
   #proxyOf(number: number): object {

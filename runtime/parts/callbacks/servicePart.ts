@@ -1,13 +1,15 @@
-/** Gives events and handles to a service that does not run plain, such as a durable one. */
+/** Gives events, handles and the application's sinks to a service that does not run plain, such as a durable one. */
 import type { ServicePart } from "../../host/interfaces/servicePart.ts";
 import { parametersOf } from "../../system/applicationPort.ts";
 import { Callbacks } from "./callbacks.ts";
+import { shareSinks } from "./hostedSinks.ts";
 
 export const servicePart: ServicePart = (host) => {
   const callbacks = new Callbacks(host);
+  const withOwnSinks = shareSinks(host, callbacks);
   return {
     construct(create, values) {
-      const object = create(callbacks.receive(callbacks.schema.parameters, values));
+      const object = withOwnSinks(() => create(callbacks.receive(callbacks.schema.parameters, values)));
       callbacks.redirectEvents(object);
       return object;
     },

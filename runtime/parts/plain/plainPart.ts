@@ -155,7 +155,8 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
   #redirectSinks(): void {
     for (const [index, sink] of this.#service.sinks.entries()) {
       const [number, object] = [EMITTER + 1 + index, findConstant(sink).value as object];
-      if (sink.methods === undefined) redirectSink(object, this.#callbacks.sinkAt(number));
+      const standIn = this.#callbacks.sinkAt(number);
+      if (sink.methods === undefined) redirectSink(object, () => standIn);
       for (const name of sink.methods ?? [])
         Object.defineProperty(object, name, { value: this.#callbacks.sinkMethod(number, name) });
     }

@@ -6,7 +6,7 @@
  */
 import "../game.ts";
 import type { BuiltServices } from "riven/runtime";
-import { ZodCompileAsyncError, ZodCompileUnsupportedError, ZodError, ZodRealError } from "zod";
+import * as errorsOfZod from "zod";
 import { config } from "../config.ts";
 import { GameError } from "../errors.ts";
 import { Game } from "../game.ts";
@@ -90,10 +90,16 @@ const services: BuiltServices = {
       ports: [],
       constants: [{name: "config", file: "samples/game/config.ts", value: config}],
       sinks: [{name: "log", file: "samples/game/log.ts", methods: ["info"], value: log}],
-      classes: [GameError, ZodCompileAsyncError, ZodCompileUnsupportedError, ZodError, ZodRealError]
+      classes: [
+        GameError,
+        [errorsOfZod, "ZodCompileAsyncError"],
+        [errorsOfZod, "ZodCompileUnsupportedError"],
+        [errorsOfZod, "ZodError"],
+        [errorsOfZod, "ZodRealError"]
+      ]
     }
   },
 };
 
 export default services;
-// riven checksum 3ffc48e6
+// riven checksum 0edf86bf

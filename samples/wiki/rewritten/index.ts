@@ -7,6 +7,7 @@
 import type { RewrittenSystem } from "riven/runtime";
 import { Wiki } from "../wiki.ts";
 import { constants } from "./constants.ts";
+import { hosted } from "./hosted.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 import { WikiMain } from "./wiki.main.ts";
@@ -19,9 +20,10 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
+  hosted,
   sources: schema.sources,
 };
 
 export { schema };
 export default rewritten;
-// riven checksum 102711ba
+// riven checksum 2acace7d

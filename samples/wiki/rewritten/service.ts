@@ -17,10 +17,13 @@ const services: BuiltServices = {
     { name: "EditConflict", file: "samples/wiki/wiki.ts", value: EditConflict, isAsWritten: true },
     { name: "TooLong", file: "samples/wiki/wiki.ts", value: TooLong, isAsWritten: true },
   ],
+  hosted: {
+    Wiki: {sinks: [], classes: [NotFound, EditConflict, TooLong]}
+  },
   routing,
   schema,
   sources: schema.sources,
 };
 
 export default services;
-// riven checksum 0c018726
+// riven checksum e2966278

@@ -58,7 +58,9 @@ test.each(["module", "commonjs"] as const)("a plain service's %s refers to each 
         role: "class Game",
         keyed: ["Game", '"\n`${config}'],
         constants: [{ name: "config", value: 1 }, { name: "config", value: 2 }, { beside: 2 }],
-        classes: ["class EventEmitter"],
+        classes: [
+          [format === "module" ? { EventEmitter: "class EventEmitter" } : "class EventEmitter", "EventEmitter"],
+        ],
       },
     },
   });

@@ -53,6 +53,7 @@ describe("events", () => {
 
   it.each([
     ["a continuation", bump('await Promise.resolve(); count > 1 && this.emit("bumped", ...[room, count]);')],
+    ["a method, with an error", bump('this.emit("error", new Error(room, { cause: new RangeError(`${count}`) }));')],
     ["a timer", bump('setTimeout(() => this.emit("late", this.counts.get(room)), 5);')],
     ["a class with a `#` field", `#seen = new Set<string>(); ${bump('this.#seen.add(room); this.emit("seen");')}`],
     ["a periodic loop", '@Every(50) tick(): void { for (const [room, n] of this.counts) this.emit("tick", room, n); }'],
@@ -83,6 +84,9 @@ describe("events", () => {
     ["override emit(): boolean { return true; }", /^RVN196 a service cannot override `emit`/],
     ['constructor() { super(); this.emit("ready"); }', /`emit` in a constructor/],
     [bump('this.emit("bumped", { undo: () => this.counts.delete(room) });'), /an event that may carry a function/],
+    [bump('this.emit("error", new Error(room, { cause: () => count }));'), /an event that may carry a function/],
+    [bump('this.emit("error", new Error(room, { cause: this.counts }));'), /^RVN3/],
+    [bump("throw new Error(room, { cause: new Error(room, { cause: this.counts }) });"), /^RVN3/],
     [bump('this.emit("bumped", this);'), /an event that may carry/],
     [bump('this.emit("joined", socket);', "socket: Connection"), /an event that may carry a handle/],
     [bump('this.emit("other", this.counts.get(`${room}/old`));'), /^RVN30/],

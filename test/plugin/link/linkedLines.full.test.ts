@@ -38,7 +38,7 @@ const PROGRAMS = [
   {
     program: "a durable service's worker",
     link: () => modulesOfWorker("samples/wiki/wiki.ts"),
-    bound: 24_500,
+    bound: 25_000,
     without: /^runtime\/(parts\/(coordination|timers)|tcp|client)\/|^(tools|plugin)\//,
   },
   {

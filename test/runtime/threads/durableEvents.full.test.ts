@@ -1,13 +1,17 @@
-/** The events and handles of a durable service, which the abstract interpreter has analysed. */
+/** The events, handles, sinks and errors of a durable service, which the abstract interpreter has analysed. */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import { trace, type TracerProvider } from "@opentelemetry/api";
+import { InvalidArgumentError } from "commander";
 import { instances, service, start, stop, system, type RunningService } from "riven/runtime";
 import { planCluster } from "../../../tools/cluster/deploy/planCluster.ts";
 import { runInMemory } from "../../../tools/cluster/load/runInMemory.ts";
 import { Chat, Lobby, type Archive } from "./chat/chat.ts";
+import { Banned, heard, Members, printer } from "./chat/members.ts";
 import rewritten from "./chat/rewritten/index.ts";
 
 const ROOMS = Array.from({ length: 8 }, (_, n) => `room-${String(n)}`);
@@ -103,6 +107,69 @@ it("emits for the entries of all partitions, from a timer", async () => {
     });
   });
   expect(ROOMS.filter((room) => counts.get(room) === 0)).toEqual([]);
+});
+
+async function openMembers(threads: number, lines: string[] = []): Promise<RunningService<Members>> {
+  const send = (): Promise<void> => Promise.reject(Object.assign(new InvalidArgumentError("bounced"), { box: 7 }));
+  const log = (line: string): void => void lines.push(line);
+  const members = await service(Members, { data, threads, ports: { mail: () => ({ send }) }, log });
+  running.push(members);
+  return members;
+}
+
+it("passes the calls of sinks to the application, from each partition and from the coordinator", async () => {
+  const lines: string[] = [];
+  const heardAfter = async (call: Promise<unknown>): Promise<unknown[]> => (await call, heard.splice(0));
+  subscribe("joined", printer.hear);
+  // The data keeps its two partitions, which then share a thread with their coordinator.
+  for (const threads of [2, 1]) {
+    const members = await openMembers(threads, lines);
+    for (const name of ROOMS) {
+      expect(await heardAfter(members.join(name))).toEqual(["join", ["audit", name], "hidden", name]);
+      expect(await heardAfter(members.show(name))).toMatchObject([["field", { aliases: [name] }]]);
+    }
+    for (const name of ROOMS) await members.swap("room-0", name);
+    expect(await members.shout("room-0", true)).toBe(true);
+    expect(lines.join()).toContain("too large");
+    await members.clear();
+    await stop(members);
+    expect(heard.splice(0).map(String).sort()).toEqual([...ROOMS.map(() => "field,swap"), "top,clear", "top,clear"]);
+  }
+  unsubscribe("joined", printer.hear);
+});
+
+it("calls a sink in the caller's context", async () => {
+  const [members, context] = [await openMembers(2), new AsyncLocalStorage<string>()];
+  const seen = new Set<unknown>();
+  const hear = jest.spyOn(printer, "hear").mockImplementation(() => void seen.add(context.getStore()));
+  await context.run("ada", () => members.join("a")).finally(() => hear.mockRestore());
+  context.disable();
+  expect([...seen]).toEqual(["ada"]);
+});
+
+it("sends errors whole, but for their private members and a port's classes", async () => {
+  const members = await openMembers(2);
+  const failureOf = (call: Promise<unknown>): Promise<unknown> => call.catch((error: unknown) => error);
+  await members.join("a");
+  heard.length = 0;
+  const invalid = (await failureOf(members.check(""))) as AggregateError;
+  expect(invalid.name).toBe("AggregateError");
+  expect(invalid.errors).toEqual([expect.any(InvalidArgumentError)]);
+
+  const banned = ((await failureOf(members.ban("a"))) as Error).cause as Banned;
+  expect([banned instanceof Banned, [...banned.member.tags]]).toEqual([true, ["a"]]);
+  expect(inspect(banned, { showHidden: true, depth: 5 })).not.toContain("a secret");
+
+  const bounced = await failureOf(members.greet("a"));
+  expect(bounced).toMatchObject({ message: "bounced", box: 7 });
+  expect(bounced).not.toBeInstanceOf(InvalidArgumentError);
+
+  const emitted: Error[] = [];
+  members.on("error", (error) => emitted.push(error));
+  await members.complain("b");
+  expect(emitted.map((error) => [String(error), String(error.cause)])).toEqual([
+    ["RangeError: b", "TypeError: unknown"],
+  ]);
 });
 
 it("is refused by a cluster, by start and by riven run", async () => {

@@ -3,6 +3,7 @@ import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import { generateSystem } from "../../../tools/simulator/workload/generateSystem.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import * as chat from "../../runtime/threads/chat/chat.ts";
+import * as members from "../../runtime/threads/chat/members.ts";
 import { ChatMain } from "../../runtime/threads/chat/rewritten/chat.main.ts";
 import rewritten, { schema } from "../../runtime/threads/chat/rewritten/index.ts";
 
@@ -10,7 +11,7 @@ const spec: WorkloadSpec = { name: "chat", schema, nodes: {}, strings: [], numbe
 
 function verify(main: typeof ChatMain): ReturnType<typeof verifySystem> {
   const components = { ...rewritten.components, Chat: { main } };
-  const system = generateSystem(spec, [chat], "load");
+  const system = generateSystem(spec, [chat, members], "load");
   return verifySystem({ system, rewritten: { ...rewritten, components }, seeds: 12, operations: 12 });
 }
 

@@ -8,6 +8,7 @@ import { BOUND } from "../../../decorators/binding.ts";
 import type { NamedSchema, Schema } from "../../../decorators/schema.ts";
 import {
   APPLICATION_PORT,
+  dataOfError,
   type DeployedHandler,
   type DeployedRole,
   parametersOf,
@@ -34,7 +35,9 @@ export const simulateApplication: NonNullable<Parts["service"]> = ({ deployment,
     (target: string, name: string, reply?: Schema) =>
     (...values: readonly unknown[]): unknown => {
       const handler = port.handlers.get(reply === undefined ? "tell" : "ask") as DeployedHandler;
-      const call: SimulatedCall = { target, name, values, ...(reply && { reply }) };
+      // The stack of an error would differ between a class and its components.
+      const data = values.map((value) => (value instanceof Error ? dataOfError(value) : value));
+      const call: SimulatedCall = { target, name, values: data, ...(reply && { reply }) };
       return outbox.send(targetOf(port, PORT_NODE), handler, call);
     };
 

@@ -20,7 +20,9 @@ export function mergePayloads(
   isReply = false,
 ): Uint8Array {
   const payloads = fragments.map((bytes) => decodePayload(bytes));
-  const rejection = isReply ? fragments.find((_, index) => valueAt(payloads[index], ["error"])) : undefined;
+  const rejection = isReply
+    ? fragments.find((_, index) => valueAt(payloads[index], ["error"]) ?? valueAt(payloads[index], ["whole"]))
+    : undefined;
   if (rejection !== undefined) return rejection;
   const merged = columns.reduce((payload, column) => {
     const pieces = payloads.map((fragment) => valueAt(fragment, column.path));

@@ -8,6 +8,7 @@
  * for (const [, entry] of this.pvalues) entry.client.retry({}); // Each sends those of its own entries.
  * ```
  */
+import { APPLICATION_PORT } from "../../../../decorators/conventions.ts";
 import type { CoordinationContext } from "../../../host/interfaces/participant.ts";
 import type { Sending, SendPolicy } from "../../../host/interfaces/step.ts";
 import type { ReplicatedSendRoute } from "../../../wire/routing/routingTable.ts";
@@ -39,7 +40,8 @@ export function createSendPolicy(
     return { leaves: true, fragment: { ...position, partition, partitions, by: handler.name } };
   };
   return {
-    ofMessage: (role, message) => share(sends?.[`${role}.${message}`]),
+    // Each partition logs for itself, and a round may emit or call a handle only once for each entry.
+    ofMessage: (role, message) => (role === APPLICATION_PORT ? SEND_WHOLE : share(sends?.[`${role}.${message}`])),
     // A rejection is a fragment too, because one partition alone may be unable to send its share.
     ofReply: () => share(sends?.["reply"], REPLY_ORDINAL),
   };

@@ -11,18 +11,17 @@ export class Overdrawn extends Error {
   }
 }
 
-/** The verifier skips a sink, and so survives these. */
-export const thread = sink({
-  exit: (): void => process.exit(3),
-  throwLater: (): void =>
-    process.nextTick(() => {
-      throw new RangeError("out of luck");
-    }),
-});
-
 @Service({ borrows: ["transfer"] })
 export class Bank {
   @Durable() private readonly balances = new Map<string, number>();
+  /** The verifier skips a sink, and so survives these. One that a field creates stays on its thread. */
+  private readonly thread = sink({
+    exit: (): void => process.exit(3),
+    throwLater: (): void =>
+      process.nextTick(() => {
+        throw new RangeError("out of luck");
+      }),
+  });
 
   @Ask() deposit(account: string, cents = 1): number {
     const balance = (this.balances.get(account) ?? 0) + cents;
@@ -41,8 +40,8 @@ export class Bank {
   }
 
   @Ask() crash(account: string, how: "exit" | "throw"): number {
-    if (how === "exit") thread.exit();
-    else thread.throwLater();
+    if (how === "exit") this.thread.exit();
+    else this.thread.throwLater();
     return this.balances.get(account) ?? 0;
   }
 

@@ -9,11 +9,19 @@
  * - `transfer` pauses all partitions, and borrows `balances[m.from, m.to]`.
  * - Every access to `balances` uses the routing key as its first key.
  */
-import { Ask, Durable } from "riven";
-import { LIMITS, Overdrawn, thread } from "../services.ts";
+import { Ask, Durable, sink } from "riven";
+import { LIMITS, Overdrawn } from "../services.ts";
 
 export class BankMain {
   @Durable() private readonly balances = new Map<string, number>();
+  /** The verifier skips a sink, and so survives these. One that a field creates stays on its thread. */
+  private readonly thread = sink({
+    exit: (): void => process.exit(3),
+    throwLater: (): void =>
+      process.nextTick(() => {
+        throw new RangeError("out of luck");
+      }),
+  });
 
   @Ask() deposit(account: string, cents = 1): number {
     const balance = (this.balances.get(account) ?? 0) + cents;
@@ -32,8 +40,8 @@ export class BankMain {
   }
 
   @Ask() crash(account: string, how: "exit" | "throw"): number {
-    if (how === "exit") thread.exit();
-    else thread.throwLater();
+    if (how === "exit") this.thread.exit();
+    else this.thread.throwLater();
     return this.balances.get(account) ?? 0;
   }
 
@@ -46,5 +54,5 @@ export class BankMain {
     throw new Error(`${String(this.balances.get(account))} is refused`, { cause: new RangeError("by policy") });
   }
 }
-// riven checksum 376b95f3
+// riven checksum 758baf5c
 //# sourceMappingURL=bank.main.ts.map

@@ -8,6 +8,7 @@ import type { RewrittenSystem } from "riven/runtime";
 import { Bank, Tickets } from "../services.ts";
 import { BankMain } from "./bank.main.ts";
 import { constants } from "./constants.ts";
+import { hosted } from "./hosted.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 import { TicketsMain } from "./tickets.main.ts";
@@ -21,9 +22,10 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
+  hosted,
   sources: schema.sources,
 };
 
 export { schema };
 export default rewritten;
-// riven checksum a5a4eba9
+// riven checksum 2eea42ca

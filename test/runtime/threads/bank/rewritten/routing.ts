@@ -21,6 +21,7 @@ export const routing: RoutingTable = {
           replicates: [],
           copiesShared: true,
           state: { balances: { at: [0] } },
+          mayDiffer: ["thread"],
         },
         coordinator: { partitions: 1, partitioned: false, coordinates: "main" },
       },
@@ -54,4 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 9328a667
+// riven checksum 3a2873a4

@@ -17,6 +17,7 @@ const services: BuiltServices = {
     { name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", value: FIRST_TICKET },
     { name: "Overdrawn", file: "test/runtime/threads/bank/services.ts", value: Overdrawn, isAsWritten: true },
   ],
+  hosted: {Bank: {sinks: [], classes: [Overdrawn]}},
   routing,
   schema,
   sources: schema.sources,
@@ -57,4 +58,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum d1dd4a35
+// riven checksum 66dbf7d9

@@ -5,11 +5,12 @@ import { endOf, inferredName, isFunction, keyName, parseModule, startOf, type Pa
 
 /**
  * The body of a function that names `target` with `value`. Naming a class puts it in V8's dictionary mode, which slows
- * `instanceof` and static calls. Enumerating an object that inherits from the class ends that mode.
+ * `instanceof` and static calls. Enumerating an object that inherits from the class ends that mode. That takes
+ * microseconds, which is too long for a nested function.
  */
 const SET_NAME =
   '{ const { Object } = globalThis; if (target.name !== value) { Object.defineProperty(target, "name", { value, configurable: true }); ' +
-  "if (target.prototype) for (const _ in Object.create(target)); } return target; }";
+  'if (Object.toString.call(target).startsWith("class")) for (const _ in Object.create(target)); } return target; }';
 
 /** Makes a class restore the name that it has now, in case a bundler or a minifier renames it. */
 export function keepClassName(path: Path, edits: Edits): void {
@@ -41,6 +42,9 @@ export function withCheapNames(code: string): string {
     const { node } = path;
     if (node.type !== "CallExpression" || keyName(node.callee) !== helper[1]) continue;
     const [target, name] = node.arguments;
+    const hasItsName = target?.type === "Identifier" && name !== undefined && target.name === keyName(name);
+    // Such a statement follows a declaration, and would run in each call of the function around that.
+    if (hasItsName && path.parent?.node.type === "ExpressionStatement") overwrite(startOf(node), endOf(node));
     if (!target || !name || !isFunction(target)) continue;
     const [own, wanted = ""] = ["id" in target ? target.id?.name : undefined, keyName(name)];
     const annotated = startOf(node) - PURE.length;

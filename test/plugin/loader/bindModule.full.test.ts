@@ -171,3 +171,13 @@ it.each(["() => 0", "(() => 0)"])("names `%s` without a call if a bundler has re
   expect(cheap).not.toContain("__name(()");
   expect(cheap.split("\n").at(-3)?.indexOf("() => 0")).toBe(renamed.split("\n").at(-3)?.indexOf("() => 0"));
 });
+
+it("names a declared function again only if a bundler has renamed it", () => {
+  const source = "function outer() { function kept() {} function moved() {} report(kept.name, moved.name); } outer();";
+  const renamed = transformSync(source, { keepNames: true }).code.replaceAll(/(?<!")moved/g, "moved2");
+  const cheap = withCheapNames(renamed);
+  const report = jest.fn();
+  runInNewContext(cheap, { report });
+  expect(report.mock.calls).toEqual([["kept", "moved"]]);
+  expect(cheap.match(/(?<=^\s*__name\()\w+/gm)).toEqual(["moved2"]);
+});

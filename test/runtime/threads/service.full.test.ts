@@ -103,7 +103,7 @@ describe("a service on threads", () => {
     const error = await failureOf(bank.deposit("ada", -7));
     expect(error).toBeInstanceOf(Overdrawn);
     expect(error).toMatchObject({ missing: 7, message: "7 cents are missing" });
-    expect((error as Error).stack?.split("\n")[1]).toMatch(/deposit .*bank.services\.ts:29:/);
+    expect((error as Error).stack?.split("\n")[1]).toMatch(/deposit .*bank.services\.ts:28:/);
     expect(lines.at(-1)).toMatch(/^Bank runs as/);
 
     expect(await failureOf(bank.refuse("ada"))).toMatchObject({ cause: { name: "RangeError", message: "by policy" } });

@@ -22,13 +22,13 @@ import { spanOf } from "./frontend/syntax/source/spanOf.ts";
 import { unreadableCode } from "./frontend/unreadableCode.ts";
 import { validateDeclarations } from "./frontend/validate/validateLanguage.ts";
 import { cached } from "./model/lookUp.ts";
-import type { Verdict } from "./model/plainVerdict.ts";
+import type { ProofOutcome } from "./model/plainVerdict.ts";
 import { provedAmong, type ServiceVerdict } from "./model/serviceVerdict.ts";
 import { compileProject, emitOutput, withFixes, withOutput } from "./pipeline.ts";
 
 interface Proof {
   readonly declaration: DecoratedClass;
-  readonly verdict: Verdict<Diagnostic>;
+  readonly verdict: ProofOutcome<Diagnostic>;
 }
 
 /** Returns what `riven check` and the editors show. Its files lack what a cluster needs; see `withClusters`. */

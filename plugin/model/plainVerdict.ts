@@ -11,7 +11,7 @@ export interface ModuleExport {
 }
 
 /** `Diagnostic` is a parameter because the diagnostics lie above the model. */
-export type Verdict<Diagnostic> = {
+export type ProofOutcome<Diagnostic> = {
   /** Results that would be silently wrong. They stand even if the abstract interpreter accepts the service. */
   readonly errors: readonly Diagnostic[];
 } & (

@@ -105,8 +105,7 @@ export class Activations {
     this.result = undefined;
     if (this.hasStopped) return "stopped";
     const { entry } = event;
-    if (isServer && !this.#hasComparedBuiltIns) protectBuiltIns();
-    this.#hasComparedBuiltIns = false;
+    if (isServer && !this.#takeComparison()) protectBuiltIns();
     this.#begin(event);
     scope.enter(entry, event.cause);
     for (;;) {
@@ -137,6 +136,12 @@ export class Activations {
     }
     scope.leave();
     return "committed";
+  }
+
+  #takeComparison(): boolean {
+    const hasCompared = this.#hasComparedBuiltIns;
+    this.#hasComparedBuiltIns = false;
+    return hasCompared;
   }
 
   /** Notes that other code may run before the next activation. */

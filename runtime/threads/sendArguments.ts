@@ -20,7 +20,7 @@ import type { ApplicationObjects } from "./applicationObjects.ts";
 
 export type ServiceCall = (...values: readonly unknown[]) => Promise<unknown>;
 
-export interface CallContext {
+export interface ArgumentContext {
   readonly objects: ApplicationObjects;
   readonly packing: Packing;
   readonly definitions: Definitions;
@@ -35,7 +35,7 @@ export interface CallContext {
  */
 export function converterOf(
   parameters: readonly PlainParameter[],
-  { objects, packing, definitions }: CallContext,
+  { objects, packing, definitions }: ArgumentContext,
   messages: number,
 ): ((values: readonly unknown[]) => unknown[]) | undefined {
   if (parameters.every(({ handle, holdsInstances }) => (handle ?? holdsInstances) === undefined)) return undefined;
@@ -60,7 +60,7 @@ export function converterOf(
 export function sendingHandles(
   name: string,
   parameters: readonly PlainParameter[],
-  context: CallContext,
+  context: ArgumentContext,
   send: (converted: readonly unknown[], given: readonly unknown[]) => Promise<unknown>,
   messages = 1,
 ): ServiceCall {
@@ -87,7 +87,7 @@ export function sendingHandles(
 export function plainCall(
   service: PlainService,
   name: string,
-  context: CallContext,
+  context: ArgumentContext,
   call: ServiceCall,
   withoutDeadline: ServiceCall,
 ): ServiceCall {

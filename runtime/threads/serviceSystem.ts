@@ -12,7 +12,7 @@ import type { Log } from "../wire/log.ts";
 import { ApplicationObjects } from "./applicationObjects.ts";
 import { findSink } from "./findSinks.ts";
 import { selectHosted } from "./selectService.ts";
-import { converterOf, plainCall, sendingHandles, type CallContext, type ServiceCall } from "./sendArguments.ts";
+import { converterOf, plainCall, sendingHandles, type ArgumentContext, type ServiceCall } from "./sendArguments.ts";
 import { asRewrite, nameOfService } from "./serviceMethods.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
 
@@ -54,7 +54,12 @@ export function describeService(
   const sinks = (plain?.sinks ?? hostedSinks).map((sink) => findSink(sink, role));
   const service = { role: name, id: ids[0] ?? "" };
   const application = new ApplicationObjects({ service, emitter, sinks, ports, packing, log });
-  const context: CallContext = { objects: application, packing, definitions: schema?.definitions ?? {}, partitions };
+  const context: ArgumentContext = {
+    objects: application,
+    packing,
+    definitions: schema?.definitions ?? {},
+    partitions,
+  };
   const parameters = (plain ?? own)?.parameters ?? [];
   const converted = converterOf(parameters, context, Infinity)?.(args) ?? [];
   return {

@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { PlainMethod, PlainService } from "../../../decorators/plainService.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ModuleExport, Verdict } from "../../model/plainVerdict.ts";
+import type { ModuleExport, ProofOutcome } from "../../model/plainVerdict.ts";
 import type { OpenProject } from "../project/project.ts";
 import { isolatedFields } from "../read/readIsolated.ts";
 import { portName } from "../read/readPorts.ts";
@@ -23,7 +23,7 @@ import { changedFields, checkModules, reportChangedFields } from "./sharedState.
 import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
 
-export type PlainVerdict = Verdict<Diagnostic>;
+export type PlainVerdict = ProofOutcome<Diagnostic>;
 
 export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdict {
   const service = readServiceClass(open, role);

@@ -38,7 +38,7 @@ function start(javaScript: string): { instance: Instance; call: (call: Call) => 
   const timers: (() => void)[] = [];
   const exported: { Subject?: new () => Instance } = {};
   const setTimer = (callback: () => void): number => timers.push(callback);
-  // oxlint-disable-next-line no-implied-eval, no-new-func
+  // oxlint-disable-next-line no-implied-eval
   const load = new Function("exports", "Map", "setTimeout", javaScript) as (...parameters: unknown[]) => void;
   load(exported, TimedMap, setTimer);
   const instance = new (exported.Subject as new () => Instance)();

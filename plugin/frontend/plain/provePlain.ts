@@ -31,15 +31,22 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const refusals = new Refusals(open.root);
   const signatures = new ServiceSignatures(service, refusals);
   const parameters = readParameters(service, signatures);
-  let facts = new ServiceFacts(service, parameters);
-  // The promise then also covers the project's other modules.
-  if (!facts.isComplete && service.options.has("isolated"))
-    facts = new ServiceFacts(service, parameters, (file) =>
-      service.classes.some((owner) => owner.getSourceFile() === file),
-    );
-  if (!facts.isComplete) return { kind: "ineligible", reason: "it reaches too much code", errors: [] };
+  const ofProject = new ServiceFacts(service, parameters);
+  // The other modules of too large a project count as packages, which only `isolated` allows.
+  const facts = ofProject.isComplete
+    ? ofProject
+    : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
+  const reason = "it reaches too much code";
+  if (!facts.isComplete) return { kind: "ineligible", reason, errors: [] };
 
   const topLevels = new TopLevels(facts, signatures, refusals);
+  if (facts !== ofProject && !service.options.has("isolated")) {
+    checkPromise(facts, foreignUses(facts, topLevels), refusals);
+    const { diagnostics } = refusals;
+    return diagnostics.length > 0
+      ? { kind: "refused", reason, diagnostics, errors: [] }
+      : { kind: "ineligible", reason, errors: [] };
+  }
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [
     ...findOutParameters(facts, parameters),

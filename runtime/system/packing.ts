@@ -35,6 +35,8 @@ type Unknown = "refuse" | "omit" | "flatten";
 /** A record that stands for an instance, the index of its class, and the properties that are not enumerable. */
 type Instance = readonly [record: object, classIndex: number, hidden: readonly string[]];
 
+const NO_PROTOTYPE = -1;
+
 export class Packing {
   /** Values may then hold views of the state, and the analysis does not expect the getters of an error to run. */
   readonly isHosted: boolean;
@@ -86,7 +88,7 @@ export class Packing {
       }
       if (value instanceof Error || Error.isError(value)) return copyError(value, remember({}));
       const prototype = classOf(value);
-      const index = this.#indexes.get(prototype);
+      const index = Reflect.getPrototypeOf(value) === null ? NO_PROTOTYPE : this.#indexes.get(prototype);
       if (index !== undefined) instances.push([remember({}), index, []]);
       else if (prototype?.constructor === Object || prototype === undefined) remember({});
       else if (this.isHosted && kindOf(value) === "record" && admitsRecord(value, this.#tests.isPlain)) remember({});
@@ -145,6 +147,7 @@ export class Packing {
     if (!isObject(value) || ArrayBuffer.isView(value)) return false;
     if (depth > MAX_NESTING || value instanceof Error || this.#indexes.has(Reflect.getPrototypeOf(value))) return true;
     const isCollection = value instanceof Map || value instanceof Set;
+    if (value instanceof Map && value.keys().some((key) => this.#holdsInstance(key, depth + 1))) return true;
     for (const part of isCollection ? value.values() : Object.values(value))
       if (this.#holdsInstance(part, depth + 1)) return true;
     return false;

@@ -21,6 +21,7 @@ import type { DeployedInstance } from "../wire/address.ts";
 import { digestsOfConstants } from "../state/constants/digests.ts";
 import { noteActivity } from "./activity.ts";
 import { describeBuiltIns } from "./describeBuiltIns.ts";
+import { hasWorkBeside } from "./eventLoop.ts";
 import { Backlogs } from "./backlogs.ts";
 import { RemoteCauses } from "./remoteCauses.ts";
 import { selectHosted, withRoutesOf } from "./selectService.ts";
@@ -88,13 +89,23 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
   report({ kind: "done", answer: describe(deployment, instances) });
 
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
+  const ownPorts = [main, ...ports.filter((port) => port !== undefined)];
+  const native = runtime.hosts.flatMap((host) => host.service?.native ?? []).at(0);
+  const hasUnlistedWork = async (): Promise<boolean> => {
+    const timers = native?.listTimers();
+    return timers !== undefined && (await hasWorkBeside([...ownPorts, ...timers]));
+  };
   let hasFinished = false;
   const actions: { readonly [C in LaterCommand]: () => Answers[C] | Promise<Answers[C]> } = {
     start() {
       runtime.start();
       return undefined;
     },
-    finish: () => (hasFinished ? runtime.finish() : finish(runtime)).then(() => void (hasFinished = true)),
+    async finish() {
+      await (hasFinished ? runtime.finish() : finish(runtime, hasUnlistedWork));
+      hasFinished = true;
+      return undefined;
+    },
     settle: () => runtime.settle().then(() => undefined),
     async stop() {
       const dropsWork = runtime.hosts.some((host) => host.hasUnfinishedWork);
@@ -103,7 +114,7 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
     },
     async prepareExit() {
       // A timeout that fires during the waits below needs another round, for its own writes.
-      const isUnfinished = hasUnfinishedWork();
+      const isUnfinished = hasUnfinishedWork() || (await hasUnlistedWork());
       for (const host of runtime.hosts) host.undoStrayWrites();
       await runtime.opened();
       return isUnfinished || hasUnfinishedWork();
@@ -172,11 +183,12 @@ function forwardOutput(report: (content: WorkerReport) => void): void {
 }
 
 /** Waits for the open requests, and for the timeouts that are set by then. One that sets itself again would never end. */
-async function finish(runtime: NodeRuntime): Promise<void> {
+async function finish(runtime: NodeRuntime, hasUnlistedWork: () => Promise<boolean>): Promise<void> {
   const end = performance.now() + DRAIN_MILLISECONDS;
   const timeouts = (): readonly object[] => runtime.hosts.flatMap((host) => [...host.timeouts]);
   await runtime.finish();
   const due = new Set(timeouts());
   while (timeouts().some((timeout) => due.has(timeout)) && performance.now() < end) await elapse(10);
   if (due.size > 0) await runtime.finish();
+  while (performance.now() < end && (await hasUnlistedWork())) await runtime.finish();
 }

@@ -105,9 +105,9 @@ export function plainCall(
     }
     const [first, ...others] = keys ?? [];
     const reply = call(first, time, ...values);
-    // These fail only for a reason that fails the first too.
-    for (const key of others) withoutDeadline(key, time, ...values).catch(() => undefined);
-    return reply;
+    // The events of a thread arrive before its reply. These fail only for a reason that fails the first too.
+    const ends = Promise.allSettled(others.map((key) => withoutDeadline(key, time, ...values)));
+    return reply.then((value) => ends.then(() => value));
   };
   const sendAll = sendingHandles(name, parameters, context, send, keys?.length);
   if (result === undefined) return sendAll;

@@ -185,16 +185,15 @@ describe("a script", () => {
       "module",
       {},
       {
-        "src/counter.ts": `import { rate } from "rates"; import { Ask, pure, Service, sink } from "riven";
+        "src/counter.ts": `import { rate } from "rates"; import { Ask, pure, Service } from "riven";
         const currentRate = pure((): number => rate());
-        export const stall = sink((): void => { for (;;); });
         @Service() export class Prices {
           private readonly prices = new Map<string, number>();
           @Ask() get(name: string): number { return (this.prices.get(name) ?? 1) * currentRate(); }
           @Ask() later(name: string): void {
             const timer = setInterval(() => { clearInterval(timer); setTimeout(() => console.log("timeout", this.prices.get(name)), 100); }, 200);
           }
-          @Ask() spin(name: string): void { this.prices.delete(name); stall(); }
+          @Ask() spin(name: string): void { while (!this.prices.has(name)); }
         }`,
         "src/count.ts": "export {};",
         "src/main.ts": `import { service, stop } from "riven/runtime"; import { Prices } from "./counter.js";

@@ -55,6 +55,8 @@ export interface NativeScheduler extends Pick<
   hasMicrotasks: boolean;
   /** True while code waits for the application, or for a file. */
   readonly hasOpenRequests: boolean;
+  /** Lists the timeouts and intervals that keep the thread alive. Undefined if a socket or a module's timer does so too. */
+  listTimers(): readonly NodeJS.Timeout[] | undefined;
   /** Calls `settle` in an activation, once the promise of the method that has just returned has settled. */
   follow(name: string, result: Thenable, settle: (outcome: Outcome) => void): void;
 }

@@ -33,6 +33,8 @@ const OWNER = Symbol("riven.handle");
 interface Received {
   readonly number: number;
   readonly proxy: WeakRef<object>;
+  /** The methods that return a promise, in any type as which the object has been passed. */
+  readonly asked: Set<string>;
   receipts: number;
 }
 
@@ -42,7 +44,7 @@ export class Callbacks {
   readonly #host: ServiceHost;
   readonly #causeOf: () => Cause | undefined;
   /** An object may be passed as several types, so its proxy has the methods of all. */
-  readonly #methods = new Map<string, HandleSchema[string]>();
+  readonly #methods = new Set<string>();
   readonly #handles = new Map<number, Received>();
   readonly #collected = new FinalizationRegistry<Received | number>((held) => this.#release(held));
   #released: HandleRelease[] = [];
@@ -57,9 +59,7 @@ export class Callbacks {
     this.#causeOf = causeOf;
     this.schema = roleSchemaOf(deployment.schema, instance.role) as RoleSchema;
     this.packing = deployment.packing ?? new Packing([]);
-    for (const { handle } of handlesOf(this.schema))
-      for (const [name, kind] of Object.entries(handle))
-        if (this.#methods.get(name) !== "promise") this.#methods.set(name, kind);
+    for (const { handle } of handlesOf(this.schema)) for (const name of Object.keys(handle)) this.#methods.add(name);
   }
 
   start(): void {
@@ -70,9 +70,10 @@ export class Callbacks {
 
   /** Replaces the numbers of handles by their proxies. */
   receive(parameters: readonly NamedSchema[], values: readonly unknown[]): unknown[] {
-    return values.map((value, index) =>
-      parameters[index]?.handle !== undefined && typeof value === "number" ? this.#proxyOf(value) : value,
-    );
+    return values.map((value, index) => {
+      const handle = parameters[index]?.handle;
+      return handle !== undefined && typeof value === "number" ? this.#proxyOf(value, handle) : value;
+    });
   }
 
   /** Passes the events of an object to the application's listeners. */
@@ -145,27 +146,31 @@ export class Callbacks {
     }
   }
 
-  #proxyOf(number: number): object {
+  #proxyOf(number: number, type: HandleSchema): object {
     const known = this.#handles.get(number);
     const alive = known?.proxy.deref();
+    const asked = known?.asked ?? new Set<string>();
+    for (const name in type) if (type[name] === "promise") asked.add(name);
     if (known !== undefined && alive !== undefined) {
       known.receipts++;
       return alive;
     }
-    const proxy = this.#createProxy(number);
-    const received: Received = { number, proxy: new WeakRef(proxy), receipts: 1 };
+    const proxy = this.#createProxy(number, asked);
+    const received: Received = { number, proxy: new WeakRef(proxy), asked, receipts: 1 };
     this.#handles.set(number, received);
     this.#collected.register(proxy, received);
     return proxy;
   }
 
-  #createProxy(target: number): object {
-    const methodOf = (name: string, path = [name]): object =>
-      this.#methods.get(name) === "promise"
-        ? (...values: readonly unknown[]) => this.ask(target, path, values)
-        : (...values: readonly unknown[]) => this.#post("tell", { target, path, values: this.packing.wrap(values) });
+  #createProxy(target: number, asked: ReadonlySet<string>): object {
+    const methodOf = (name: string, path = [name]): object => {
+      return (...values: readonly unknown[]) =>
+        asked.has(name)
+          ? this.ask(target, path, values)
+          : this.#post("tell", { target, path, values: this.packing.wrap(values) });
+    };
     const proxy = Object.defineProperty(isFunctionHandle(target) ? methodOf("", []) : {}, BOUND, { value: true });
-    for (const name of this.#methods.keys()) {
+    for (const name of this.#methods) {
       // Code may keep a method without its object.
       const value = Object.defineProperty(methodOf(name), OWNER, { value: proxy });
       if (name !== "") Object.defineProperty(proxy, name, { value });

@@ -38,7 +38,7 @@ export class NativeWork implements NativeScheduler {
   readonly #host: ServiceHost;
   readonly #tasks = new AsyncLocalStorage<Task>();
   readonly #requests = new Map<string, OpenRequest>();
-  /** The one-shot timers of tasks, by async id. */
+  /** The timers of tasks, by async id. An interval is never due. */
   readonly #timeouts = new Map<number, { readonly timer: Timeout; readonly due: number }>();
   #latest: Task = { cause: undefined, holders: 0 };
   #ended: Task[] = [];
@@ -114,10 +114,13 @@ export class NativeWork implements NativeScheduler {
     return this.#requests.size > 0 || process.getActiveResourcesInfo().some((type) => type.startsWith("FSReq"));
   }
 
-  /** Riven's own ports and turns last as long as the thread. */
   hasUnfinishedWork(): boolean {
-    const keepsAlive = (type: string): boolean => type !== "MessagePort" && type !== "Immediate";
-    return this.#requests.size > 0 || process.getActiveResourcesInfo().some(keepsAlive);
+    return this.#requests.size > 0 || listResources().length > 0;
+  }
+
+  listTimers(): readonly NodeJS.Timeout[] | undefined {
+    const timers = Array.from(this.#timeouts.values(), ({ timer }) => timer).filter((timer) => timer.hasRef());
+    return listResources().length > timers.length ? undefined : timers;
   }
 
   *timeouts(): Iterable<object> {
@@ -130,8 +133,11 @@ export class NativeWork implements NativeScheduler {
     if (task === undefined) return;
     task.holders = Infinity;
     const timer = resource as Timeout;
-    if (type === "Timeout" && timer._repeat === null)
-      this.#timeouts.set(id, { timer, due: performance.now() + timer._idleTimeout });
+    if (type === "Timeout")
+      this.#timeouts.set(id, {
+        timer,
+        due: timer._repeat === null ? performance.now() + timer._idleTimeout : Infinity,
+      });
     if (type === "TickObject" || type === "Microtask") this.hasMicrotasks = true;
   }
 
@@ -152,4 +158,9 @@ export class NativeWork implements NativeScheduler {
     if (this.#tasks.getStore() === undefined) throw error;
     this.#host.report(error);
   }
+}
+
+/** Leaves out Riven's own ports and turns, which last as long as the thread. */
+function listResources(): readonly string[] {
+  return process.getActiveResourcesInfo().filter((type) => type !== "MessagePort" && type !== "Immediate");
 }

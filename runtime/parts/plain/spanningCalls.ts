@@ -12,6 +12,7 @@ import type { Packing, Wrapped } from "../../system/packing.ts";
 import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
 import { limitedTo, type PayloadRules } from "../../wire/codec/payloadRules.ts";
+import { isObject } from "../../wire/codec/plainData.ts";
 import { MAX_FORWARD_BYTES } from "../../wire/message.ts";
 import type { Entries, OwnedField } from "./ownedField.ts";
 
@@ -57,7 +58,11 @@ export class SpanningCalls {
     let part: CallPart;
     try {
       const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
-      part = { time, content: encodePayload(packing.wrap(this.#contentOf(route, method)), rules) };
+      const content = this.#contentOf(route, method);
+      // The codec would turn an object that an entry holds twice into two.
+      const holdsObjects = route.kind === "gather" && Object.values(content).some(hasObjectValue);
+      const wrapped = holdsObjects ? { packed: packing.pack(content, "flatten") } : packing.wrap(content);
+      part = { time, content: encodePayload(wrapped, rules) };
     } catch (error) {
       part = { time, error: packing.pack(error, "omit") };
     }
@@ -101,6 +106,9 @@ export class SpanningCalls {
     const field = this.#field(route.field);
     const entries = field.list("entries");
     try {
+      // The method may throw before it reads an entry.
+      field.replace(field.create([]));
+      method();
       const values = entries.keys.map((key, index) => {
         field.replace(field.create([[key, entries.values[index]]]));
         return method();
@@ -139,6 +147,10 @@ export class SpanningCalls {
       for (const [name] of fields) this.#field(name).restore();
     }
   }
+}
+
+function hasObjectValue(part: Entries | number): boolean {
+  return typeof part !== "number" && part.values.some(isObject);
 }
 
 /** Joins the entries of all threads in the order of their insertion. */

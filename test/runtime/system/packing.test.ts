@@ -28,6 +28,12 @@ it("keeps prototypes, shared parts and a key called __proto__", () => {
   expect([Object.keys(copy.parsed), "a" in copy.parsed]).toEqual([["__proto__"], false]);
 });
 
+it("keeps a missing prototype, and the class of a key", () => {
+  expect(Reflect.getPrototypeOf(copyOf(Object.create(null) as object))).toBeNull();
+  const prices = packing.unwrap(packing.wrap(new Map([[new Money(1), "tea"]]))) as Map<Money, string>;
+  expect([...prices.keys()]).toStrictEqual([new Money(1)]);
+});
+
 it("refuses what no thread can restore, but gives a logger its data", () => {
   class Secret {
     readonly password = "hunter2";

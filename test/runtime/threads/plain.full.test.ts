@@ -42,6 +42,37 @@ it("answers calls that span keys as the plain class does, in the order of pipeli
   expect(await Promise.all(script(rooms))).toEqual(script(plain));
 });
 
+it("gathers an entry that holds one object twice", async () => {
+  await Promise.all(IDS.map((id) => rooms.play(id)));
+  expect(await rooms.sumTurns()).toBe(IDS.length);
+});
+
+it("replies to a call that spans keys after the calls that all its threads have made", async () => {
+  const send = jest.fn();
+  await Promise.all(IDS.map((id) => rooms.sit(id, "ada", { send })));
+  for (let round = 0; round < 50; round++) {
+    send.mockClear();
+    await rooms.announce("closing");
+    expect(send).toHaveBeenCalledTimes(IDS.length);
+  }
+});
+
+it("takes no result from a callback that returns nothing, although another callback has one", async () => {
+  const called = Promise.withResolvers<string>();
+  await rooms.fetch("hall", () => Promise.resolve(4));
+  await rooms.later("hall", 0, (text) => (called.resolve(text), () => "no data"));
+  await called.promise;
+  expect([await rooms.move("hall"), lines.filter((line) => line.includes("failed"))]).toEqual([5, []]);
+});
+
+it("stops after the work of the thread pool, beside an interval", async () => {
+  const done = jest.fn();
+  await rooms.tick("hall");
+  await rooms.hash("hall", done);
+  await stop(rooms);
+  expect(done).toHaveBeenCalledTimes(1);
+});
+
 it("spreads drawn keys over the threads, and finds each again", async () => {
   const ids = await Promise.all(IDS.map(() => rooms.create()));
   expect((await rooms.lobby()).map(({ id }) => id)).toEqual([...IDS, ...ids]);

@@ -1,5 +1,5 @@
 /** A plain service that uses all that crosses threads. It has no build, so a start proves it. */
-import { randomUUID } from "node:crypto";
+import { pbkdf2, randomUUID } from "node:crypto";
 import { EventEmitter } from "node:events";
 import { Ask, port, Service, sink } from "riven";
 
@@ -50,6 +50,7 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
   readonly #rooms = new Map<string, Room>();
   private readonly moves: { [room: string]: number } = {};
   private readonly tags = new Map<string, { names: string[] }>();
+  private readonly games = new Map<string, { players: { wins: number }[]; turn: { wins: number } }>();
   private readonly store = port<Store>("store");
 
   constructor(private readonly directory: Directory) {
@@ -142,6 +143,27 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
     if (isLater) queueMicrotask(write);
     else write();
     return mark;
+  }
+
+  @Ask() hash(id: string, done: (hash: string) => void): void {
+    pbkdf2(id, "salt", 300_000, 8, "sha256", (_, hash) => done(hash.toString("hex")));
+  }
+
+  @Ask() async fetch(id: string, load: () => Promise<number>): Promise<void> {
+    this.moves[id] = await load();
+  }
+
+  @Ask() announce(text: string): void {
+    for (const room of this.#rooms.values()) for (const seat of room.seats) seat.send(text);
+  }
+
+  @Ask() play(id: string): void {
+    const player = { wins: 0 };
+    this.games.set(id, { players: [{ wins: 0 }, player], turn: player });
+  }
+
+  @Ask() sumTurns(): number {
+    return [...this.games.values()].reduce((sum, game) => sum + game.players.indexOf(game.turn), 0);
   }
 
   @Ask() lobby(): { id: string; seats: number }[] {

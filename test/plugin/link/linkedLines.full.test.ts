@@ -16,8 +16,9 @@ function listEvaluated({ inputs, outputs }: Metafile, root: string): readonly st
   return evaluated.map((path) => resolve(root, path)).filter(isRivenFile);
 }
 
-async function modulesOfWorker(service: string): Promise<readonly string[]> {
-  const built = { roles: [resolve(service)], rewritten: resolve(service, "../rewritten/index.ts") };
+async function modulesOfWorker(service: string, name?: string): Promise<readonly string[]> {
+  const plain = name === undefined ? undefined : { name, module: resolve(service, "../rewritten/service.ts") };
+  const built = { roles: [resolve(service)], rewritten: resolve(service, "../rewritten/index.ts"), plain };
   const { metafile } = await linkWorker(built, { outfile: resolve("worker.mjs") });
   return listEvaluated(metafile, ".");
 }
@@ -30,7 +31,13 @@ async function modulesOfServer(folder: string): Promise<readonly string[]> {
 
 const PROGRAMS = [
   {
-    program: "a volatile service's worker",
+    program: "a plain service's worker",
+    link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts", "Visits"),
+    bound: 16_000,
+    without: /^runtime\/(parts\/(?!plain|callbacks)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,
+  },
+  {
+    program: "a hosted service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
     bound: 16_000,
     without: /^runtime\/(parts\/(?!analysed)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,

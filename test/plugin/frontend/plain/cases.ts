@@ -330,6 +330,10 @@ export const FIELDS: Cases = {
     module: ROOM,
     members: storing("1", 'this.emit("opened", new Room(id));'),
   },
+  "an awaited handle without a reply": {
+    expected: "RVN121",
+    members: "@Ask() async run(work: () => void) { await work(); }",
+  },
   "a handle that is returned": { expected: "RVN121", members: "@Ask() echo(notify: () => void) { return notify; }" },
   "a socket with properties": {
     expected: "RVN121",

@@ -1,6 +1,6 @@
 /**
- * What the proof of a plain service tells the runtime. A plain service runs as written, with one ordinary instance for
- * each thread; see docs/internals/plain-services.md.
+ * The facts that the proof passes on to the runtime. A plain service runs as written, with one ordinary instance
+ * for each thread; see docs/internals/plain-services.md.
  *
  * `Value` stands for something that a module exports. The compiler has its name, and `rewritten/service.ts` imports it.
  */

@@ -42,7 +42,7 @@ export function foreignUses(facts: ServiceFacts, { forwarded, opaque }: TopLevel
   const uses = facts
     .effects("foreign", "construct", "call")
     .filter(({ node }) => !forwarded.has(node) && !isListed(node) && !isHarmless(node));
-  // What a package passes to a callback has no name of its own.
+  // A value that a package passes to a callback has no name of its own.
   const named = uses.filter(({ name }) => name !== ANY_PACKAGE);
   return (named.length > 0 ? named : uses).map(({ node, name = "" }) => ({
     what: name.includes(" ") ? name : `\`${name}\``,
@@ -55,21 +55,17 @@ export function checkPromise(facts: ServiceFacts, unread: readonly Unread[], ref
   const { options, role } = facts.service;
   const all = distinctBy(unread, ({ what }) => what);
   const [field] = facts.keyed.keys();
-  if (!options.has("isolated"))
-    for (const { what, node } of all)
-      refusals.report(what, "RVN315", `\`${role.name}\` uses ${what}, which Riven does not follow`, node, {
-        label: "through this, one key could affect another",
-        help: `wrap a function of its arguments in \`pure\`, or a logger in \`sink\`; or pass the object as an argument, so that it stays with the application. If no key affects another through it, and the application affects none, promise that with \`isolated: [${field === undefined ? "" : `"${field}"`}]\`.`,
-      });
-  return all.map(({ what }) => what);
+  const names = all.map(({ what }) => what);
+  const list = new Intl.ListFormat("en-GB").format(names);
+  if (!options.has("isolated") && all[0] !== undefined)
+    refusals.report(all, "RVN315", `\`${role.name}\` uses ${list}, which Riven does not follow`, all[0].node, {
+      label: "through this, one key could affect another",
+      help: `wrap a function of its arguments in \`pure\`, or a logger in \`sink\`; or pass the object as an argument, so that it stays with the application. If no key affects another through it, and the application affects none, promise that with \`isolated: [${field === undefined ? "" : `"${field}"`}]\`.`,
+    });
+  return names;
 }
 
-export function checkEffects(
-  facts: ServiceFacts,
-  signatures: ServiceSignatures,
-
-  refusals: Refusals,
-): void {
+export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures, refusals: Refusals): void {
   const { open, classes, role, isWhole } = facts.service;
   const { checker } = open;
   const operandsOf = (node: ts.Node): readonly ts.Expression[] => (ts.isCallExpression(node) ? node.arguments : []);

@@ -32,7 +32,7 @@ export function changedFields(facts: ServiceFacts): ReadonlyMap<string, ts.Node>
     }
   for (const { node, name, variable } of facts.effects("assign", "call", "pure", "outside"))
     if (name === "construct" && variable !== undefined) add(nameOfVariable(variable), node);
-  // What settles a promise of the constructor runs on each thread, and counts as a call.
+  // The code that settles a promise of the constructor runs on each thread, and counts as a call.
   for (const [name, objects] of held)
     for (const object of objects)
       if (object.name === "Promise") add(name, facts.service.members.get(name)?.[0] ?? object.node);

@@ -16,7 +16,7 @@ import { isCallableType, isScalar } from "../types/typeKinds.ts";
 import type { Refusals } from "./refusals.ts";
 import type { ServiceClass } from "./serviceClass.ts";
 
-/** What a copy of a value needs. */
+/** The requirements for copying a value. */
 export interface CopyNeeds {
   /** A noun phrase for the part that no copy can have. */
   readonly blocker: string | undefined;

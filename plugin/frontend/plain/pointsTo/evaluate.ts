@@ -324,7 +324,7 @@ export class PointsTo {
       return union(results, inherited ? callBuiltin(heap, accessedName(callee) ?? "", callee, { ...call, self }) : []);
     }
     const callees = this.evaluate(callee);
-    // What a sink wraps is not part of the service, and must only leave its state alone.
+    // The object in a sink is not part of the service, and must only leave its state alone.
     const wrapped = callees.some(({ name }) => name === "riven:.sink") ? operands[0] : undefined;
     if (wrapped !== undefined) heap.invoke(wrapped, heap.frame, { node, self: [], operands: [] }, "outside");
     const call = this.#operands(node, wrapped === undefined ? operands : []);

@@ -1,4 +1,4 @@
-/** What reading, writing, iterating and calling do to the heap. */
+/** The effects on the heap of reading, writing, iterating and calling. */
 import { ts } from "ts-morph";
 import { cached } from "../../../model/lookUp.ts";
 import { baseOf, hasModifier, isStatic } from "../../desugar/nodes.ts";

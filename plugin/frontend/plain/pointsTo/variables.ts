@@ -9,7 +9,7 @@ import { cellOf, createFrame, type Frame, type Values } from "./heap.ts";
 import { Library } from "./library.ts";
 import type { Operations } from "./operations.ts";
 
-/** What a name stands for: a declaration of the project, a whole module of it, or a name of the library. */
+/** The meaning of a name: a declaration of the project, a whole module of it, or a name of the library. */
 type Meaning = ts.Node | string | undefined;
 
 /** Returns the function, the static block or the module whose frame holds a variable. */

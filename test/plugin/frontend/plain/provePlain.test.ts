@@ -67,7 +67,8 @@ beforeAll(() => {
     .replaceAll(/ {2}@Ask\(\) (?:async load|async save|leaderboard)[^]*?\n {2}\}\n/g, "")
     .replaceAll(/.*\bscores\b.*\n/g, "");
   const game = { ...GAME_SERVER, "edited.ts": withoutScores };
-  verdicts = proveAll({ ...Object.fromEntries(files), ...game, ...DESCRIBED, ...ENTITIES });
+  const unpromised = { "unpromised.ts": DESCRIBED["promised.ts"].replace('{ isolated: ["texts"] }', "") };
+  verdicts = proveAll({ ...Object.fromEntries(files), ...game, ...unpromised, ...DESCRIBED, ...ENTITIES });
 }, 120_000);
 
 function proved(file: string): Extract<PlainVerdict, { kind: "proved" }> {
@@ -143,6 +144,11 @@ describe("the description of a service", () => {
 
   it("lists what `isolated` covers", () => {
     expect(proved("promised.ts").promised.toSorted()).toEqual(["`fs/promises`", "`magic-string`"]);
+  });
+
+  it("names all of that in one diagnostic, without the promise", () => {
+    const messages = diagnosticsOf("unpromised.ts").map(({ message }) => message);
+    expect(messages).toEqual([expect.stringMatching(/uses `[^`]+` and `[^`]+`, which/)]);
   });
 });
 

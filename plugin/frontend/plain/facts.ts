@@ -5,8 +5,8 @@ import { isAssignment, thisContainer } from "../desugar/nodes.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
-import { accessedName, ARGUMENT, PointsTo } from "./pointsTo/evaluate.ts";
-import { cellOf, createFrame, PROTOTYPE, reachableFrom } from "./pointsTo/heap.ts";
+import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
+import { ARGUMENT, cellOf, createFrame, PROTOTYPE, reachableFrom } from "./pointsTo/heap.ts";
 import type { SideEffect, EffectKind, AbstractObject, Phase, Values } from "./pointsTo/heap.ts";
 import { SERVICE } from "./pointsTo/methods.ts";
 import type { ServiceClass } from "./serviceClass.ts";
@@ -29,6 +29,8 @@ export class ServiceFacts {
   readonly isComplete: boolean;
   readonly #instances = new Set<AbstractObject>();
   readonly #effects = new Map<string, SideEffect[]>();
+  /** The values that each method may return. */
+  readonly results = new Map<string, Values>();
   readonly keyed: ReadonlyMap<string, KeyedCollection>;
 
   constructor(
@@ -86,7 +88,7 @@ export class ServiceFacts {
       const made = ahead ? heap.call(option, { node: ahead, self: [], operands: ofConstructor.map(given) }) : [];
       for (const [name, code] of service.methods) {
         const operands = (ofMethods.get(name) ?? []).map(given);
-        heap.call(heap.read(self, name, code), { node: code.name ?? code, self, operands });
+        this.results.set(name, heap.call(heap.read(self, name, code), { node: code.name ?? code, self, operands }));
         if (ahead) heap.call(heap.read([...option, ...made], name, ahead), { node: ahead, self, operands });
       }
     });

@@ -1,72 +1,33 @@
-/** Finds the parameters that a method only fills. On a thread it would fill a copy, and the caller would see nothing. */
+/** Finds the arguments that a method changes only for its caller. On a thread it would change a copy, and nothing would see that. */
 import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { isAccess, isUnused } from "../desugar/nodes.ts";
-import { isWrapper } from "../syntax/references.ts";
+import { isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
+import { isWrapper, unwrapped } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { nodesIn, returnedBy } from "../syntax/walk.ts";
+import { isScalar } from "../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
-import { isDropped, parametersOf, UseSearch } from "./keys/uses.ts";
-import { accessedName } from "./pointsTo/evaluate.ts";
+import { encloses, isDropped, UseSearch } from "./keys/uses.ts";
+import { accessedName, nameOf } from "./pointsTo/evaluate.ts";
+import { ARGUMENT, ELEMENTS, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import type { FunctionCode } from "./serviceClass.ts";
+
+/** These only hand the elements to a callback, or to their result. */
+const VISITING = /^(?:forEach|map|filter|find|some|every|reduce|values|entries|get|at)$/;
 
 export function findOutParameters(facts: ServiceFacts, { ofMethods }: ServiceParameters): readonly Diagnostic[] {
-  const { root, checker } = facts.service.open;
-  const search = new UseSearch(facts);
-
-  /** Returns the writes through a parameter, or undefined if the code also reads it, and so may use it as scratch space. */
-  function onlyWrites(
-    parameter: ts.ParameterDeclaration,
-    argument: ts.Node,
-    depth: number,
-  ): readonly ts.Node[] | undefined {
-    if (!ts.isIdentifier(parameter.name) || depth > 4) return undefined;
-
-    const isWriting = (node: ts.Node): boolean =>
-      (facts.pointsTo.heap.effects.get(node) ?? []).some(
-        ({ kind, objects }) => kind === "write" && [...objects].some((value) => value.node === argument),
-      );
-    const writesOf = (node: ts.Node): readonly ts.Node[] | undefined => {
-      const { parent } = node;
-      if (isWrapper(parent)) return writesOf(parent);
-      if (isAccess(parent) && parent.expression === node) {
-        if (isWriting(parent)) return isDropped(parent.parent, checker) ? [parent] : undefined;
-        return writesOf(parent);
-      }
-      if (!ts.isCallExpression(parent)) return undefined;
-      if (parent.expression === node) {
-        // A test before the write, as in `if (!out.includes(tag))`, does not use what was written.
-        const isSearch = isAccess(node) && /^(?:has|includes)$/.test(accessedName(node) ?? "");
-        if (isSearch && ts.isPrefixUnaryExpression(parent.parent) && ts.isIfStatement(parent.parent.parent)) return [];
-        return isWriting(parent) && isDropped(parent, checker) ? [parent] : undefined;
-      }
-      const index = parent.arguments.findIndex((argument) => argument === node);
-      if (facts.libraryNameOf(parent.expression) === "Object.assign")
-        return index === 0 && isUnused(parent) ? [parent] : undefined;
-      const callee = search.calleeOf(parent);
-      const inner = callee && parametersOf(callee)[index];
-      return inner && onlyWrites(inner, argument, depth + 1);
-    };
-    const mentions = nodesIn(parameter.parent).filter(
-      (node) => node !== parameter.name && search.declarationOf(node) === parameter,
-    );
-    const writes = mentions
-      .filter(({ parent }, at) => !ts.isPropertyAccessExpression(parent) || parent.name !== mentions[at])
-      .map(writesOf);
-    return writes.every((found) => found !== undefined) ? writes.flat() : undefined;
-  }
-
-  const written = new Set(
-    facts.effects("write", "call").flatMap(({ objects }) => [...objects].map(({ node }) => node)),
-  );
-  return [...ofMethods].flatMap(([method, parameters]) =>
-    parameters.flatMap(({ node, described: { name } }) => {
-      const [write] = (written.has(node) ? onlyWrites(node, node, 0) : undefined) ?? [];
+  const written = new Set(facts.effects("write", "call").flatMap(({ objects }) => [...objects]));
+  const changed = [...written].filter((object) => object.name === ARGUMENT && !facts.state.has(object));
+  return [...facts.service.methods].flatMap(([method, code]) =>
+    (ofMethods.get(method) ?? []).flatMap(({ node, described: { name } }) => {
+      const argument = changed.find((object) => object.node === node);
+      const write = argument && lostWrite(facts, code, argument);
       if (write === undefined) return [];
       return createDiagnostic(
         "RVN196",
         `\`${method}\` fills its argument \`${name}\`, which is a copy`,
-        spanOf(write, root),
+        spanOf(write, facts.service.open.root),
         {
           label: "the caller would not see this",
           help: "return the data instead.",
@@ -74,4 +35,77 @@ export function findOutParameters(facts: ServiceFacts, { ofMethods }: ServicePar
       );
     }),
   );
+}
+
+/** Returns a write to an argument, unless the method may use what it writes. This is an error, so any doubt accepts. */
+function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractObject): ts.Node | undefined {
+  const { checker } = facts.service.open;
+  const search = new UseSearch(facts);
+  const effects = facts.effectsOf(code);
+  const writes = effects.filter(({ kind, objects }) => kind === "write" && objects.has(argument));
+
+  const startsAtParameter = (node: ts.Node): boolean => {
+    if (isAccess(node) || ts.isCallExpression(node)) return startsAtParameter(unwrapped(node.expression));
+    const declaration = search.declarationOf(node);
+    return declaration !== undefined && ts.isParameter(declaration);
+  };
+  const certain = writes.find(
+    ({ node, objects }) => startsAtParameter(node) || [...objects].every(({ name }) => name === ARGUMENT),
+  );
+  if (certain === undefined) return undefined;
+
+  const isVisible = ({ kind, objects }: SideEffect): boolean =>
+    kind === "write"
+      ? [...objects].some((object) => facts.state.has(object) || object.kind === "foreign")
+      : ["assign", "send", "sink", "foreign", "throw"].includes(kind);
+  if (returnedBy(code).length === 0 && !effects.some(isVisible)) return certain.node;
+
+  const changes = writes.map(({ node }) => {
+    const { parent } = node;
+    return isAccess(node) && (isAssignment(parent) || isUpdate(parent) || ts.isDeleteExpression(parent))
+      ? parent
+      : node;
+  });
+  // What these read goes only into the argument.
+  const closed = changes.filter((node) => isDropped(node, checker) && !facts.effectsOf(node).some(isVisible));
+  const names = new Set(writes.map(({ name }) => name));
+  const isRepeated = (node: ts.Node): boolean => ts.isFunctionLike(node) || ts.isIterationStatement(node, false);
+  const isEarlier = (read: ts.Node): boolean =>
+    ts.findAncestor(read, isRepeated) === code && changes.every((node) => encloses(code, node) && read.end <= node.pos);
+  /** @param name Undefined for an element, and for a computed name. */
+  const readsChange = (name: string | undefined, read: ts.Node): boolean => {
+    const isElement = name === undefined || /^(?:\d+|length|size)$/.test(name);
+    const isChanged = names.has(name) || names.has(undefined) || (isElement && names.has(ELEMENTS));
+    return (isChanged || (ts.isElementAccessExpression(read) && name === undefined)) && !isEarlier(read);
+  };
+
+  /** Tests the use of an expression whose value may be the argument, or a part of it. */
+  const seesChange = (node: ts.Node): boolean => {
+    const { parent } = node;
+    // The points-to analysis follows the value from there.
+    if (isWrapper(parent) || ts.isVariableDeclaration(parent) || ts.isConditionalExpression(parent)) return false;
+    if (ts.isIfStatement(parent) || ts.isExpressionStatement(parent)) return false;
+    if (ts.isBinaryExpression(parent)) return parent.operatorToken.kind !== ts.SyntaxKind.QuestionQuestionToken;
+    if (ts.isForOfStatement(parent)) return readsChange(undefined, node);
+    if (ts.isCallExpression(parent)) return search.calleeOf(parent) === undefined;
+    if (!isAccess(parent)) return true;
+    const [name, call] = [accessedName(parent), parent.parent];
+    if (!ts.isCallExpression(call) || call.expression !== parent) return readsChange(name, parent);
+    // A test before the write, as in `if (!out.includes(tag))`, does not use what was written.
+    const isGuard = ts.isPrefixUnaryExpression(call.parent) && ts.isIfStatement(call.parent.parent);
+    if (isGuard && (name === "has" || name === "includes")) return false;
+    return !VISITING.test(name ?? "") || readsChange(undefined, call);
+  };
+  const isUse = (node: ts.Node): boolean => {
+    if (ts.isBindingElement(node)) {
+      if (node.dotDotDotToken !== undefined) return true;
+      return readsChange(
+        ts.isObjectBindingPattern(node.parent) ? nameOf(node.propertyName ?? node.name) : undefined,
+        node,
+      );
+    }
+    return facts.valuesOf(node).includes(argument) && !isScalar(checker.getTypeAtLocation(node)) && seesChange(node);
+  };
+  const nodes = facts.codeRunBy(code).flatMap((run) => nodesIn(run, (node) => !closed.includes(node)));
+  return closed.length === changes.length && !nodes.some(isUse) ? certain.node : undefined;
 }

@@ -6,7 +6,7 @@ import { isErrorType } from "../syntax/plainData.ts";
 import { isCallableType, isScalar } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses } from "./keys/uses.ts";
-import type { AbstractObject } from "./pointsTo/heap.ts";
+import { isReceived, type AbstractObject } from "./pointsTo/heap.ts";
 import { ANY_PACKAGE } from "./pointsTo/operations.ts";
 import type { Refusals } from "./refusals.ts";
 import type { Unread } from "./sharedState.ts";
@@ -74,7 +74,7 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
     for (const operand of operandsOf(node).filter(
       (argument) => !facts.valuesOf(argument).some((value) => objects.has(value)),
     ))
-      signatures.checkCopy(checker.getTypeAtLocation(operand), "this argument", operand);
+      signatures.checkCopy(checker.getTypeAtLocation(operand), facts.valuesOf(operand), "this argument", operand);
   // TypeScript admits an async function there, for which the plain class would wait.
   for (const { node } of facts.effects("send", "call"))
     if (ts.isAwaitExpression(node.parent) && checker.getTypeAtLocation(node) === checker.getVoidType())
@@ -99,6 +99,12 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
       refusals.report(node, "RVN121", "`instanceof` tests the copy of an argument", node, {
         label: "a copy has no class",
         help: "test a property instead.",
+      });
+  for (const { node, objects } of facts.effects("compare", "construct", "call", "pure"))
+    if ([...objects].some(isReceived))
+      refusals.report(node, "RVN179", "this compares a received object by identity", node, {
+        label: "an argument or a reply is a new copy each time",
+        help: "compare a property that identifies the object, such as its id, and use that as the key of a Map or a Set.",
       });
   for (const decorator of facts.pointsTo.decorators)
     if (classes.some((owner) => encloses(owner, decorator)))

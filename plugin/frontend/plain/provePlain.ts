@@ -11,6 +11,7 @@ import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
+import { checkCatches } from "./catches.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
@@ -78,11 +79,12 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       label: "all keys share the state of this class",
       help: "extend only `EventEmitter`, or a class of the project.",
     });
-  reportChangedFields(changed, refusals);
+  reportChangedFields(facts, changed, refusals);
   const routes = isWhole ? undefined : new MethodRoutes(facts, parameters, signatures, refusals);
   if (isWhole) checkPredictors(facts, refusals);
   const methods = describeMethods(facts, parameters, routes, signatures);
   checkEffects(facts, signatures, refusals);
+  checkCatches(facts, refusals);
   const promised = checkPromise(facts, unread, refusals);
   for (const name of isolatedFields(open, role).filter((field) => !service.members.has(field)))
     refusals.report(
@@ -112,7 +114,9 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     constants: topLevels.constants,
     sinks: topLevels.sinks,
     classes: [
-      ...[...signatures.classes].flatMap((node) => exportOf(node, open.checker) ?? []),
+      ...[...new Set([...signatures.classes, ...signatures.sentClasses])].flatMap(
+        (node) => exportOf(node, open.checker) ?? [],
+      ),
       ...errorClassesOf(service),
     ],
   };
@@ -183,7 +187,12 @@ function describeMethods(
   const describe = ([name, code]: readonly [string, ts.FunctionLikeDeclaration]): readonly [string, PlainMethod] => {
     const returned = memberType(node, name, checker)?.getCallSignatures()[0]?.getReturnType();
     const type = (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
-    const holdsInstances = signatures.checkCopy(type, `the result of \`${name}\``, code.type ?? code.name ?? code);
+    const holdsInstances = signatures.checkCopy(
+      type,
+      facts.results.get(name) ?? [],
+      `the result of \`${name}\``,
+      code.type ?? code.name ?? code,
+    );
     const { route = { kind: "any" }, returnsState = false } = routes?.methods.get(name) ?? {};
     const ofData = returnsState && !isScalar(type) ? "state" : undefined;
     const result = holdsInstances ? "instances" : ofData;

@@ -45,11 +45,19 @@ export function changedFields(facts: ServiceFacts): ReadonlyMap<string, ts.Node>
   return changed;
 }
 
-export function reportChangedFields(changed: ReadonlyMap<string, ts.Node>, refusals: Refusals): void {
+export function reportChangedFields(
+  facts: ServiceFacts,
+  changed: ReadonlyMap<string, ts.Node>,
+  refusals: Refusals,
+): void {
+  const cancels = (node: ts.Node): boolean =>
+    ts.isCallExpression(node) && facts.libraryNameOf(node.expression) === "clearInterval";
   for (const [name, node] of changed)
     refusals.report(name, "RVN301", `all keys share \`${name}\`, which a call may change`, node, {
       label: "each thread would change its own copy",
-      help: "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
+      help: cancels(node)
+        ? "remove this call. `stop` cancels the intervals of a service."
+        : "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
     });
 }
 

@@ -13,6 +13,7 @@ import { createTypeDescriber, named, type TypeDescriber } from "../types/describ
 import { handleOf } from "../types/handleOf.ts";
 import { ancestry, isArrowMember, isBehaviour } from "../types/ownClasses.ts";
 import { isCallableType, isScalar } from "../types/typeKinds.ts";
+import { PROTOTYPE, reachableFrom, type AbstractObject, type Values } from "./pointsTo/heap.ts";
 import type { Refusals } from "./refusals.ts";
 import type { ServiceClass } from "./serviceClass.ts";
 
@@ -40,6 +41,8 @@ export class ServiceSignatures {
   readonly describer: TypeDescriber;
   /** The immutable classes that cross threads. */
   readonly classes = new Set<ts.ClassDeclaration>();
+  /** The immutable classes that only the objects in results and events show. In an argument, their instances are records. */
+  readonly sentClasses = new Set<ts.ClassDeclaration>();
   readonly #known: readonly ts.ClassDeclaration[];
 
   constructor(
@@ -109,10 +112,42 @@ export class ServiceSignatures {
     return valueExports(node.getSourceFile(), checker).has(type.symbol) && type.getProperties().every(isFixed);
   }
 
-  /** Reports a value that cannot be copied, and returns whether it holds instances. */
-  checkCopy(type: ts.Type, what: string, node: ts.Node): boolean {
-    const { blocker, classes } = this.copying(type);
-    for (const owner of classes) this.classes.add(owner);
+  /** Says what a copy of some objects needs. Their type may be an interface, which hides their classes. */
+  #copyingObjects(values: Values, declared: readonly ts.ClassDeclaration[]): CopyNeeds {
+    const { checker } = this.service.open;
+    const classesOf = ({ kind, cells }: AbstractObject): readonly ts.ClassLikeDeclaration[] =>
+      [...((kind === "object" && cells.get(PROTOTYPE)?.values) || [])].map(({ node }) => node).filter(ts.isClassLike);
+    const typeOf = (node: ts.ClassLikeDeclaration): ts.Type =>
+      checker.getDeclaredTypeOfSymbol(checker.getTypeAtLocation(node).symbol);
+    // The copy of an error omits what it cannot hold.
+    const isNoError = (object: AbstractObject): boolean =>
+      !classesOf(object).some((node) => isErrorType(checker, typeOf(node)));
+    const objects = [...reachableFrom(values.filter(isNoError), isNoError)];
+    if (objects.some(({ kind }) => kind === "function" || kind === "handle"))
+      return { blocker: "a function or a handle", classes: [] };
+    const classes = new Set(declared);
+    let record: ts.Type | undefined;
+    for (const node of new Set(objects.flatMap(classesOf))) {
+      const needs = this.copying(typeOf(node));
+      if (needs.blocker !== undefined) return needs;
+      const known = this.#known.find((other) => other === node);
+      if (known !== undefined && this.#isRestorable(known, false)) classes.add(known);
+      else record = typeOf(node);
+    }
+    // A value that keeps some prototypes must keep all.
+    const blocker =
+      record && classes.size > 0
+        ? `an instance of \`${checker.typeToString(record)}\` beside immutable ones`
+        : undefined;
+    return { blocker, classes: [...classes] };
+  }
+
+  /** Reports a result or an operand of a send that cannot be copied, and returns whether it holds instances. */
+  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node): boolean {
+    const declared = this.copying(type);
+    const { blocker, classes } =
+      declared.blocker !== undefined || isScalar(type) ? declared : this.#copyingObjects(values, declared.classes);
+    for (const owner of classes) (declared.classes.includes(owner) ? this.classes : this.sentClasses).add(owner);
     if (blocker !== undefined)
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
         label: `this is or holds ${blocker}`,
@@ -151,7 +186,20 @@ export class ServiceSignatures {
     }
     const schema = this.describer.describe(type);
     const isOpaque = JSON.stringify([schema, this.describer.definitions()]).includes('"kind":"opaque"');
-    if (blocker !== undefined || isOpaque || node.dotDotDotToken !== undefined)
+    const optional = type
+      .getNonNullableType()
+      .getProperties()
+      .find(
+        (member) =>
+          member.flags & ts.SymbolFlags.Optional &&
+          isCallableType(checker.getTypeOfSymbol(member).getNonNullableType()),
+      );
+    if (blocker !== undefined && optional !== undefined)
+      this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
+        label: `a thread cannot know whether the optional method \`${optional.name}\` exists`,
+        help: `make \`${optional.name}\` required, or pass it as an optional argument of its own.`,
+      });
+    else if (blocker !== undefined || isOpaque || node.dotDotDotToken !== undefined)
       this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
         label: blocker === undefined ? "this type cannot be validated" : `this is or holds ${blocker}`,
         help: 'pass plain data. An object that must stay with the application is a whole argument, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',

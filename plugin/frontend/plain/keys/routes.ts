@@ -6,11 +6,13 @@ import { isErased, isStatic } from "../../desugar/nodes.ts";
 import { optionOf } from "../../syntax/riven/decoratorOf.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { memberType } from "../../types/ownClasses.ts";
+import { isScalar } from "../../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "../facts.ts";
-import { ARGUMENT } from "../pointsTo/evaluate.ts";
+import { ARGUMENT, reachableFrom } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
+import { returnsState } from "./returnedState.ts";
 import { Spanning } from "./spanning.ts";
 import { printKey, routeTermOf, TermSearch } from "./terms.ts";
 import { UseSearch, type Scope, type StateUse } from "./uses.ts";
@@ -56,9 +58,11 @@ export class MethodRoutes {
     // A second key is the most telling cause, and each field gets one diagnostic.
     const usesKey = ({ uses }: Walked): number => Number(uses.some(({ kind }) => kind === "key"));
     for (const method of methods.toSorted((a, b) => usesKey(b) - usesKey(a))) {
-      const results = this.#terms.resultsOf(method.code, method.scope).filter(({ kind }) => kind !== "nullish");
-      const returnsState = results.length > 0 && results.every(({ kind }) => kind === "entry" || kind === "part");
-      this.methods.set(method.name, { route: this.#route(method), returnsState });
+      const { name, code, scope, uses } = method;
+      this.methods.set(name, {
+        route: this.#route(method),
+        returnsState: returnsState(code, scope, uses, this.#terms),
+      });
     }
     for (const timer of timers) this.#checkTimer(timer);
     this.#checkConstructor(new Set(timers.map(({ code }) => code)));
@@ -84,9 +88,14 @@ export class MethodRoutes {
       code.name ?? code.getFirstToken() ?? code,
       {
         label: "this does more than treat each entry by itself",
-        help: "let it only loop over a field, and use the key of each entry. Or move it to an `@Ask` method that the application calls.",
+        help: `let it only loop over a field, and use the key of each entry. Or move it to an \`@Ask\` method that the application calls.${this.#clockHelp(code)}`,
       },
     );
+  }
+
+  #clockHelp(code: FunctionCode): string {
+    const readsClock = this.facts.effectsOf(code).some(({ kind }) => kind === "clock");
+    return readsClock ? " Read the clock inside the loop, or take the time as an argument." : "";
   }
 
   #checkConstructor(timers: ReadonlySet<ts.Node>): void {
@@ -183,7 +192,7 @@ export class MethodRoutes {
     const route = this.#spanningRoute(method, uses);
     if (route !== undefined) return route;
     const first = main?.use ?? uses.find(isOwned);
-    for (const use of strays) this.#reportStray(name, use, first, this.#isReading(code));
+    for (const use of strays) this.#reportStray(method, use, first);
     return { kind: "any" };
   }
 
@@ -245,7 +254,8 @@ export class MethodRoutes {
     const isCopyable = Object.entries(fields).every(
       ([name, needed]) => needed !== "entries" || (!isForeign && this.#hasCopyableEntries(name)),
     );
-    if (isCopyable) return { kind: "gather", fields };
+    if (isCopyable && this.#sharedComparison(code, Object.keys(fields)) === undefined)
+      return { kind: "gather", fields };
     return isEach() ? { kind: "each" } : undefined;
   }
 
@@ -261,9 +271,40 @@ export class MethodRoutes {
     return true;
   }
 
-  #reportStray(method: string, use: FieldUse, first: FieldUse | undefined, isReading: boolean): void {
+  /** Finds a test for the identity of a shared object to which entries refer. In a copy of those, it is another object. */
+  #sharedComparison(code: FunctionCode, fields: readonly string[]): ts.Node | undefined {
+    const { facts } = this;
+    const copied = reachableFrom(fields.flatMap((field) => facts.fieldValues(field)));
+    // The analysis does not know which method calls a `pure` function.
+    return [...facts.effectsOf(code), ...facts.effects("compare", "pure")].find(
+      ({ kind, objects }) =>
+        kind === "compare" && [...objects].some((object) => object.phase !== "call" && copied.has(object)),
+    )?.node;
+  }
+
+  #reportStray({ name: method, code }: Walked, use: FieldUse, first: FieldUse | undefined): void {
     const { field } = use;
-    const { root } = this.facts.service.open;
+    const { root, checker } = this.facts.service.open;
+    const isObject = (key: ts.Node): boolean =>
+      this.facts.valuesOf(key).length > 0 && !isScalar(checker.getTypeAtLocation(key));
+    if (use.kind === "key" && isObject(use.key))
+      return this.refusals.report(field, "RVN305", `\`${method}\` uses an object as a key of \`${field}\``, use.key, {
+        label: "a handle or another object cannot be a key",
+        help: "use a string or a number as the key, such as the id of a connection or a topic, and keep the object in its entry. Listeners for all keys belong in the application: emit an event.",
+      });
+    const isReading = this.#isReading(code);
+    const comparison = isReading ? this.#sharedComparison(code, [field]) : undefined;
+    if (comparison !== undefined)
+      return this.refusals.report(
+        field,
+        "RVN302",
+        `\`${method}\` compares an object in a copy of \`${field}\` by identity`,
+        comparison,
+        {
+          label: "a copy is not identical to the object that the entries share",
+          help: "compare a property that identifies the object, such as its name.",
+        },
+      );
     if (isReading)
       return this.refusals.report(
         field,
@@ -272,7 +313,7 @@ export class MethodRoutes {
         use.node,
         {
           label: "these entries lie on all threads",
-          help: `return an array with the data of each entry, as in \`[...this.${field}.values()].map((entry) => …)\`, and combine that in the application. Or export the classes of the entries, if they hold only data and no \`#\` field.`,
+          help: `return an array with the data of each entry, as in \`[...this.${field}.values()].map((entry) => …)\`, and combine that in the application. Or export the classes of the entries, if they hold only data and no \`#\` field.${this.#clockHelp(code)}`,
         },
       );
     if (use.kind !== "key")
@@ -283,7 +324,7 @@ export class MethodRoutes {
         use.node,
         {
           label: "the entries lie on all threads",
-          help: "split it: one synchronous method that only reads all entries, and one that changes the entry of a key. The application calls both.",
+          help: `split it: one synchronous method that only reads all entries, and one that changes the entry of a key. The application calls both.${this.#clockHelp(code)}`,
         },
       );
     if (first === undefined)

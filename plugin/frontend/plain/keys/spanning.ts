@@ -7,6 +7,7 @@ import { accessedName } from "../pointsTo/evaluate.ts";
 import { reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
 import { initializerOf, type FunctionCode } from "../serviceClass.ts";
+import { isOnlyCompared } from "./clockReadings.ts";
 import { printKey, type FieldIteration, type TermSearch } from "./terms.ts";
 import { encloses, isDropped, takesAtMost, type Scope } from "./uses.ts";
 
@@ -64,20 +65,29 @@ export class Spanning {
     return takesAtMost(visit, most) ? terms.iterationOf(callee.expression, scope) : undefined;
   }
 
-  /** Tests for code that may run once on each thread, because it has no effect and the same result on all. */
+  /**
+   * Tests for code that may run once on each thread, because it has no effect and the same result on all. The readings of
+   * the clock differ, but one that is only compared merely moves the moment at which a thread sweeps.
+   */
   #isInert(node: ts.Node, scope: Scope): boolean {
     const { search } = this.terms;
     const { facts } = search;
-    const isHarmless = (effect: SideEffect): boolean =>
-      effect.kind === "write"
-        ? !this.changesState(effect)
-        : ["name", "capture", "clock", "throw", "test"].includes(effect.kind);
+    const isHarmless = (effect: SideEffect): boolean => {
+      if (effect.kind === "clock") return isOnlyCompared(effect.node, node, search);
+      if (effect.kind === "write") return !this.changesState(effect);
+      return ["name", "capture", "throw", "test", "compare"].includes(effect.kind);
+    };
     const returns = nodesIn(node, (inner) => !ts.isFunctionLike(inner)).some(ts.isReturnStatement);
     return (
       !returns &&
       search.usesIn(node, scope).every(({ kind }) => kind === "alias") &&
       facts.effectsOf(node).every(isHarmless)
     );
+  }
+
+  /** Tests for code that may run once for each entry of a list, all of which must see the same moment. */
+  #isRepeatable(node: ts.Node, scope: Scope): boolean {
+    return this.#isInert(node, scope) && !this.terms.search.facts.effectsOf(node).some(({ kind }) => kind === "clock");
   }
 
   changesState({ kind, objects }: SideEffect): boolean {
@@ -147,7 +157,11 @@ export class Spanning {
     const last = statements.at(-1);
     const returned = last && ts.isReturnStatement(last) ? last.expression : undefined;
     const result = ts.isBlock(code.body) ? returned : code.body;
-    if (result === undefined || depth > 8 || !code.parameters.every((parameter) => this.#isInert(parameter, scope)))
+    if (
+      result === undefined ||
+      depth > 8 ||
+      !code.parameters.every((parameter) => this.#isRepeatable(parameter, scope))
+    )
       return undefined;
     const output = terms.search.declarationOf(unwrapped(result));
     const loop = statements.at(-2);
@@ -160,14 +174,14 @@ export class Spanning {
       );
       const iteration = this.#iterationBy(ts.isExpressionStatement(loop) ? loop.expression : loop, scope);
       const isSimple =
-        !isFilled && encloses(code, value) && before.every((statement) => this.#isInert(statement, scope));
+        !isFilled && encloses(code, value) && before.every((statement) => this.#isRepeatable(statement, scope));
       return isSimple && iteration && this.#isIndependent(loop, iteration, scope, output) ? iteration.field : undefined;
     }
-    if (!statements.slice(0, -1).every((statement) => this.#isInert(statement, scope))) return undefined;
+    if (!statements.slice(0, -1).every((statement) => this.#isRepeatable(statement, scope))) return undefined;
     const node = unwrapped(result);
     const [helper, inner] = ts.isCallExpression(node) ? [terms.search.calleeOf(node), scope.entered.get(node)] : [];
     if (helper && inner && ts.isCallExpression(node))
-      return node.arguments.every((argument) => this.#isInert(argument, scope))
+      return node.arguments.every((argument) => this.#isRepeatable(argument, scope))
         ? this.concatenatedField(helper, inner, depth + 1)
         : undefined;
     const iteration = this.#pipelineOf(node, scope);

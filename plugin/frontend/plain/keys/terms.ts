@@ -20,9 +20,15 @@ export type SymbolicValue =
   /** The key of the entry that a loop over a field has reached. */
   | { readonly kind: "visited"; readonly loop: ts.Node }
   | { readonly kind: "entry" | "pair"; readonly field: string; readonly keys: PossibleValues }
-  | { readonly kind: "made"; readonly node: ts.ObjectLiteralExpression | ts.NewExpression; readonly scope: Scope }
-  /** `part` is a property of an entry. `same` is the value that is being named, as in a recursive call. */
-  | { readonly kind: "drawn" | "part" | "nullish" | "same" | "unknown" };
+  | {
+      readonly kind: "made";
+      readonly node: ts.ObjectLiteralExpression | ts.ArrayLiteralExpression | ts.NewExpression;
+      readonly scope: Scope;
+    }
+  /** A property of an entry, at any depth. */
+  | { readonly kind: "part"; readonly field: string }
+  /** `same` is the value that is being named, as in a recursive call. */
+  | { readonly kind: "drawn" | "nullish" | "same" | "unknown" };
 
 /** The value is one of these. */
 export type PossibleValues = readonly SymbolicValue[];
@@ -107,7 +113,8 @@ export class TermSearch {
     }
     if (ts.isAwaitExpression(node)) return next(node.expression);
     if (ts.isConditionalExpression(node)) return [...next(node.whenTrue), ...next(node.whenFalse)];
-    if (ts.isObjectLiteralExpression(node) || ts.isNewExpression(node)) return [{ kind: "made", node, scope }];
+    if (ts.isObjectLiteralExpression(node) || ts.isArrayLiteralExpression(node) || ts.isNewExpression(node))
+      return [{ kind: "made", node, scope }];
     if (ts.isTemplateExpression(node))
       return join([
         node.head.text,
@@ -291,7 +298,7 @@ export class TermSearch {
         if (name === "0") return object.keys;
         return name === "1" ? [{ ...object, kind: "entry" }] : UNKNOWN;
       case "entry":
-        return this.#holdsKey(object.field, name) ? object.keys : [{ kind: "part" }];
+        return this.#holdsKey(object.field, name) ? object.keys : [{ kind: "part", field: object.field }];
       case "path": {
         // The router must find the property in every valid argument, and no code may change it.
         const { checker } = facts.service.open;
@@ -313,6 +320,7 @@ export class TermSearch {
       }
       case "made": {
         const { node, scope } = object;
+        if (ts.isArrayLiteralExpression(node)) return UNKNOWN;
         const writes = facts.writesTo(node, name);
         if (ts.isNewExpression(node)) return this.#field(node.expression, node, name, writes, scope);
         const last = node.properties.findLast(

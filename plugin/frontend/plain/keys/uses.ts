@@ -350,7 +350,7 @@ export class UseSearch {
       if (call === undefined) return whole("leak");
       if (BY_KEY.has(name) && first !== undefined) {
         if ((name === "set" || name === "add") && !isDropped(call, facts.service.open.checker)) whole("leak");
-        return byKey(call, first, name !== "get" && name !== "has", second);
+        return byKey(call, first, name !== "get" && name !== "has", name === "add" ? first : second);
       }
       if (name === "keys" || name === "clear") return whole(name);
       // The third argument of a callback is the collection.

@@ -13,11 +13,14 @@ import {
   type MemberAccess,
 } from "../../desugar/nodes.ts";
 import { isAssignmentOperator, isWrapper, unwrapped } from "../../syntax/references.ts";
+import { EQUALITIES } from "../../types/identityComparison.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import {
+  ARGUMENT,
   cellOf,
   ELEMENTS,
   isBeforeCalls,
+  isReceived,
   PROTOTYPE,
   TooLarge,
   union,
@@ -41,8 +44,6 @@ const CHOOSING_ASSIGNMENTS = new Set([
 ]);
 /** Their decorators only store metadata. */
 const DESCRIBING = /^(?:riven|@nestjs\/(?:common|swagger)|class-validator|class-transformer):/;
-/** The name of the copy of an argument. */
-export const ARGUMENT = "argument";
 
 /** Returns the name of a property, or undefined if it is computed. */
 export function nameOf(name: ts.Node): string | undefined {
@@ -226,13 +227,22 @@ export class PointsTo {
       : heap.read(receivers, name, node);
   }
 
-  /** Shared data also stands for its primitives, which would seem to be shared wherever they are stored. */
+  /** Data also stands for its primitives, which would seem to be shared or received objects wherever they are stored. */
   #unlessPrimitive(values: Values, node: ts.Node): Values {
-    const { checker, frame } = this.heap;
+    const { phase } = this.heap.frame;
     const isShared = ({ kind, phase }: AbstractObject): boolean =>
       (kind === "data" || kind === "foreign") && isBeforeCalls(phase);
-    if ((frame.phase !== "call" && frame.phase !== "construct") || !values.some(isShared)) return values;
-    return cached(this.#primitives, node, () => isScalar(checker.getTypeAtLocation(node))) ? [] : values;
+    const matters = values.some(isReceived) || ((phase === "call" || phase === "construct") && values.some(isShared));
+    return matters && this.#isPrimitive(node) ? [] : values;
+  }
+
+  #isPrimitive(node: ts.Node): boolean {
+    return cached(this.#primitives, node, () => isScalar(this.heap.checker.getTypeAtLocation(node)));
+  }
+
+  #compare(node: ts.Node, operands: readonly ts.Node[], left: Values, right: Values): void {
+    if (left.length > 0 && right.length > 0 && !operands.some((operand) => this.#isPrimitive(operand)))
+      this.heap.compare(node, left, right);
   }
 
   #execute(node: ts.Node): void {
@@ -255,6 +265,15 @@ export class PointsTo {
       if (!ts.isVariableDeclarationList(node.initializer)) this.#assign(node.initializer, values);
       else for (const declaration of node.initializer.declarations) this.#bind(declaration, values);
       this.evaluate(node.statement);
+    } else if (ts.isSwitchStatement(node)) {
+      const tested = this.evaluate(node.expression);
+      for (const clause of node.caseBlock.clauses) {
+        if (ts.isCaseClause(clause)) {
+          const label = clause.expression;
+          this.#compare(label, [node.expression, label], tested, this.evaluate(label));
+        }
+        for (const statement of clause.statements.filter((inner) => !isErased(inner))) this.evaluate(statement);
+      }
     } else if (ts.isExportAssignment(node)) this.variables.declare(node, this.evaluate(node.expression));
     else if (ts.isEnumDeclaration(node)) {
       this.variables.declare(node, [heap.allocate("object", node)]);
@@ -292,7 +311,7 @@ export class PointsTo {
     const all = expressions.map((argument) =>
       ts.isSpreadElement(argument)
         ? this.heap.iterate(this.evaluate(argument.expression), argument)
-        : this.evaluate(argument),
+        : this.#unlessPrimitive(this.evaluate(argument), argument),
     );
     if (first < 0) return { node, self: [], operands: all };
     return { node, self: [], operands: all.slice(0, first), spread: union(...all.slice(first)) };
@@ -339,6 +358,7 @@ export class PointsTo {
       return right;
     }
     const left = this.evaluate(node.left);
+    if (EQUALITIES.has(kind)) this.#compare(node, [node.left, node.right], left, right);
     if (isAssignmentOperator(kind)) this.#assign(node.left, CHOOSING_ASSIGNMENTS.has(kind) ? right : []);
     if (kind === Kind.InstanceOfKeyword && left.some(({ name }) => name === ARGUMENT))
       this.heap.record("test", node, right);
@@ -389,9 +409,12 @@ export class PointsTo {
     return union(this.heap.read(values.filter(isArray), String(index), node), this.heap.iterate(others, node));
   }
 
-  #rest(values: Values, node: ts.Node): AbstractObject {
+  /** @param taken The properties that the pattern names. */
+  #rest(values: Values, node: ts.Node, taken: readonly (string | undefined)[] = []): AbstractObject {
     const rest = this.heap.allocate("object", node);
-    copyProperties(this.heap, values, node, (name, held) => this.heap.store(rest, name, held));
+    copyProperties(this.heap, values, node, (name, held) =>
+      this.heap.store(rest, name, taken.includes(name) ? [] : held),
+    );
     return rest;
   }
 
@@ -404,11 +427,12 @@ export class PointsTo {
       const first = this.variables.meaningOf(name);
       this.variables.declare(typeof first === "object" ? first : declaration, values);
     } else if (ts.isObjectBindingPattern(name)) {
+      const taken = name.elements.slice(0, -1).map((element) => nameOf(element.propertyName ?? element.name));
       for (const element of name.elements)
         this.#bind(
           element,
           element.dotDotDotToken
-            ? [this.#rest(values, element.name)]
+            ? [this.#rest(values, element.name, taken)]
             : this.#property(values, element.propertyName ?? element.name),
         );
     } else {

@@ -65,9 +65,22 @@ export interface Frame {
  * - `name` reads a top-level `variable`, and `capture` one of a function that ran in an earlier phase.
  * - `send` calls a handle or a port, or emits an event. `defer` hands the functions in `objects` over for later.
  * - `foreign` uses code that is not read, which `name` describes. `test` applies `instanceof` to an argument's copy.
+ * - `compare` tests whether some of `objects` are identical, as `===` and the key of a Map do.
  */
 export type EffectKind =
-  "write" | "assign" | "name" | "capture" | "send" | "sink" | "defer" | "foreign" | "draw" | "clock" | "throw" | "test";
+  | "write"
+  | "assign"
+  | "name"
+  | "capture"
+  | "send"
+  | "sink"
+  | "defer"
+  | "foreign"
+  | "draw"
+  | "clock"
+  | "throw"
+  | "test"
+  | "compare";
 
 export interface SideEffect {
   readonly kind: EffectKind;
@@ -84,6 +97,14 @@ export const ELEMENTS = "[]";
 export const KEYS = " keys";
 export const PROTOTYPE = " prototype";
 export const HIDDEN = " ";
+
+/** The names of the copies that a thread receives: an argument, and the reply of a handle or a port. */
+export const ARGUMENT = "argument";
+export const REPLY = "reply";
+
+export function isReceived({ kind, name }: AbstractObject): boolean {
+  return kind === "data" && (name === ARGUMENT || name === REPLY);
+}
 
 export function isBeforeCalls(phase: Phase): boolean {
   return phase === "load" || phase === "construct";
@@ -191,6 +212,12 @@ export class PointsToGraph {
     const collection = this.allocate("builtin", node, { name }, tag);
     this.store(collection, ELEMENTS, elements);
     return collection;
+  }
+
+  /** Records a test for identity, unless one side can only be a primitive or a handle, which no copy affects. */
+  compare(node: ts.Node, left: Values, right: Values): void {
+    const sides = [left, right].map((values) => values.filter(({ kind }) => kind !== "handle"));
+    if (sides.every(({ length }) => length > 0)) this.record("compare", node, union(...sides));
   }
 
   record(kind: EffectKind, node: ts.Node, objects: Values = [], name?: string, variable?: ts.Node): void {

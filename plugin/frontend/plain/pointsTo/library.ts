@@ -42,6 +42,7 @@ const ERRORS = /^(?:(?:Aggregate|Eval|Range|Reference|Syntax|Type|URI)?Error|DOM
 const DRAWS = /^(?:Math\.random|crypto:.*(?:[rR]andom|generate|[sS]ign|Encrypt|ECDH|DiffieHellman).*)$/;
 const CLOCKS = /^(?:Date\.now|performance\.now|process\.hrtime.*)$/;
 const FILLS = /^(?:crypto:\.(?:getRandomValues|randomFill(?:Sync)?)|Error\.captureStackTrace)$/;
+const COMPARES = /^(?:Object\.is|assert.*\.(?:equal|notEqual|strictEqual|notStrictEqual))$/;
 const VIEWS = new Set(["Buffer.from", "DataView", ...TYPED_ARRAYS]);
 
 export const RANDOM_UUID = "crypto:.randomUUID";
@@ -69,6 +70,7 @@ function compute(heap: Operations, call: AbstractCall, name: string): Values {
   if (DRAWS.test(name)) heap.record("draw", node, [], name);
   if (CLOCKS.test(name) || (name === "Date" && call.operands.length === 0)) heap.record("clock", node);
   if (name.startsWith("console.")) heap.record("sink", node);
+  if (COMPARES.test(name)) heap.compare(node, operand(call, 0), operand(call, 1));
   if (name.startsWith("assert")) heap.record("throw", node);
   if (FILLS.test(name)) heap.record("write", node, operand(call, 0), name.startsWith("Error") ? "stack" : undefined);
   if (ERRORS.test(name)) heap.store(result, ELEMENTS, heap.elements(given, node));
@@ -120,11 +122,23 @@ export function copyProperties(
   }
 }
 
+/** Records that a Map or a Set, which is the value of a node, tells its keys apart. */
+export function compareKeys(heap: Operations, node: ts.Node, keys: Values): void {
+  if (keys.length === 0) return;
+  const type = heap.checker.getTypeAtLocation(node).getNonNullableType();
+  const has = type.getProperty("has");
+  const [key] = (has && heap.checker.getTypeOfSymbol(has).getCallSignatures()[0]?.parameters) ?? [];
+  if (key === undefined || !isScalar(heap.checker.getTypeOfSymbol(key))) heap.compare(node, keys, keys);
+}
+
 const collection: Model = (heap, call, name) => {
   const items = heap.iterate(operand(call, 0), call.node);
-  if (!name.endsWith("Map")) return [heap.collect(call.node, "Set", items)];
+  const isMap = name.endsWith("Map");
+  const keys = isMap ? heap.read(items, "0", call.node) : items;
+  compareKeys(heap, call.node, keys);
+  if (!isMap) return [heap.collect(call.node, "Set", items)];
   const map = heap.collect(call.node, "Map", heap.read(items, "1", call.node));
-  heap.store(map, KEYS, heap.read(items, "0", call.node));
+  heap.store(map, KEYS, keys);
   return [map];
 };
 
@@ -138,7 +152,9 @@ const group: Model = (heap, call, name) => {
   const { node } = call;
   const items = heap.iterate(operand(call, 0), node);
   const groups = name === "Map.groupBy" ? heap.collect(node, "Map", []) : heap.allocate("object", node);
-  heap.store(groups, KEYS, heap.call(operand(call, 1), { node, self: [], operands: [items] }));
+  const keys = heap.call(operand(call, 1), { node, self: [], operands: [items] });
+  if (name === "Map.groupBy") compareKeys(heap, node, keys);
+  heap.store(groups, KEYS, keys);
   heap.store(groups, ELEMENTS, [heap.collect(node, "Array", items)]);
   return [groups];
 };

@@ -3,7 +3,8 @@ import { ts } from "ts-morph";
 import { isOfStandardLibrary } from "../../syntax/isOfStandardLibrary.ts";
 import { unwrapped } from "../../syntax/references.ts";
 import { ELEMENTS, HIDDEN, KEYS, union, type AbstractCall, type AbstractObject, type Values } from "./heap.ts";
-import { deeply, operand, operandsFrom, promiseOf } from "./library.ts";
+import { isAccess } from "../../desugar/nodes.ts";
+import { compareKeys, deeply, operand, operandsFrom, promiseOf } from "./library.ts";
 import type { Operations } from "./operations.ts";
 
 const oneOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
@@ -24,6 +25,9 @@ const CHANGING = oneOf("pop shift splice getOrInsert getOrInsertComputed");
 const STORING =
   oneOf(`push unshift add set fill splice toSpliced with concat getOrInsert has get delete includes indexOf
   lastIndexOf off removeListener removeAllListeners`);
+/** In a collection, these look for their first argument by identity. */
+const SEARCHING = oneOf("includes indexOf lastIndexOf has get set add delete getOrInsert getOrInsertComputed");
+const OF_TWO_SETS = oneOf("union intersection difference symmetricDifference isSubsetOf isSupersetOf isDisjointFrom");
 const LISTENING = oneOf("on once addListener prependListener prependOnceListener addEventListener");
 const CONTINUING = oneOf("then catch finally");
 /** The methods of strings that return an object or take a callback. A string is no value of the analysis. */
@@ -119,6 +123,10 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
   const keys = union(
     ...self.map((value) => (heap.builtinClassOf(value) === "Map" ? heap.load(value, KEYS) : elements)),
   );
+  const sought = SEARCHING.has(name) ? operand(call, 0) : [];
+  if (sought.length > 0 && mayBeOfCollection(heap.checker, callee)) heap.compare(node, sought, keys);
+  if (OF_TWO_SETS.has(name))
+    compareKeys(heap, isAccess(callee) ? callee.expression : node, union(keys, heap.iterate(given, node)));
   const isReducing = name === "reduce" || name === "reduceRight";
   const returned = STORING.has(name) ? [] : callBack(heap, name, call, elements, keys);
   const iterators = self.filter((value) => value.name === "Iterator");
@@ -171,6 +179,13 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
   // The `slice` of a Buffer is a view.
   const declaration = name === "slice" ? heap.checker.getSymbolAtLocation(callee)?.declarations?.[0] : undefined;
   return declaration?.getSourceFile().fileName.includes("/@types/node/") === true ? union([copy], self) : [copy];
+}
+
+/** A Buffer or a typed array has methods of the same names, which look at the content of their argument. */
+function mayBeOfCollection(checker: ts.TypeChecker, callee: ts.Node): boolean {
+  const owner = checker.getSymbolAtLocation(callee)?.declarations?.[0]?.parent;
+  if (owner === undefined || !ts.isInterfaceDeclaration(owner) || !isOfStandardLibrary(owner)) return true;
+  return /^(?:Readonly|Weak)?(?:Array|Map|Set)$/.test(owner.name.text);
 }
 
 function mayBeList({ kind }: AbstractObject): boolean {

@@ -2,7 +2,18 @@
 import { ts } from "ts-morph";
 import { cached } from "../../../model/lookUp.ts";
 import { baseOf, hasModifier, isStatic } from "../../desugar/nodes.ts";
-import { cellOf, createFrame, ELEMENTS, PointsToGraph, HIDDEN, isBeforeCalls, KEYS, PROTOTYPE, union } from "./heap.ts";
+import {
+  cellOf,
+  createFrame,
+  ELEMENTS,
+  PointsToGraph,
+  HIDDEN,
+  isBeforeCalls,
+  KEYS,
+  PROTOTYPE,
+  REPLY,
+  union,
+} from "./heap.ts";
 import type { AbstractCall, Frame, AbstractObject, Phase, Values } from "./heap.ts";
 
 export const GETTER = `${HIDDEN}get `;
@@ -139,7 +150,7 @@ export class Operations extends PointsToGraph {
     if (callee.kind === "foreign") return this.callForeign(callee.name ?? "", call);
     if (callee.kind !== "sink" && callee.kind !== "handle") return [];
     this.record(callee.kind === "sink" ? "sink" : "send", node, [callee]);
-    return [callee.kind === "sink" ? callee : this.allocate("data", node)];
+    return [callee.kind === "sink" ? callee : this.allocate("data", node, { name: REPLY })];
   }
 
   /** The models that are being applied. One may be its own argument, as after `f = f.bind(this)`. */

@@ -20,6 +20,10 @@ const ROOMS = `private readonly rooms = new Map<string, Room>();
   @Ask() open(id: string): void { const room = new Room(id); this.rooms.set(room.id, room); }`;
 const ROOM = "class Room { moves = 0; constructor(readonly id: string) {} move(): number { return ++this.moves; } }";
 
+const PLANS = "export const PLANS = { free: { most: 1 }, pro: { most: 9 } };";
+const USERS = `private readonly users = new Map<string, { plan: { most: number } }>();
+  @Ask() join(id: string): void { this.users.set(id, { plan: PLANS.pro }); }`;
+
 /** A service that stores the value of an expression. */
 const storing = (value: string, before = ""): string =>
   `${COUNTS} @Ask() take(id: string): void { ${before} this.counts.set(id, ${value}); }`;
@@ -126,7 +130,7 @@ export const KEYS: Cases = {
       @Ask() rename(id: string, to: string): void { const room = this.rooms.get(id)!; room.id = to; this.rooms.delete(room.id); }`,
   },
   "an object as the key": {
-    expected: "RVN305",
+    expected: "RVN305, RVN179",
     members: "private seen = new Set<object>(); @Ask() see(one: { id: string }): void { this.seen.add(one); }",
   },
   "a function that is only named like `randomUUID`": {
@@ -237,6 +241,46 @@ export const SPANNING: Cases = {
     members: withBody(
       'for (const [id, n] of this.counts) { if (n < 0) throw new Error("Negative."); this.counts.delete(id); }',
     ),
+  },
+  "a sweep that adds to another Set": {
+    expected: "RVN302, RVN305",
+    members: `${withBody("for (const id of this.counts.keys()) this.idle.add(id);")} private idle = new Set<string>();`,
+  },
+  "a sweep that moves the members of a Set to the end": {
+    expected: "RVN302",
+    members: `private ids = new Set<string>();
+      @Ask() renew(): void { for (const id of [...this.ids]) { this.ids.delete(id); this.ids.add(id); } }`,
+  },
+  "a sweep that only compares the time, through helpers": {
+    expected: "id, (each)",
+    module: "const now = () => Date.now(); function isDue(due: number, at: number) { return at - due > 0; }",
+    members: withBody(
+      "const at = Math.floor(now() / 1000); for (const [id, n] of this.counts) if (isDue(n, at)) this.counts.delete(id);",
+    ),
+  },
+  "a sweep that stores one reading of the clock": {
+    expected: "RVN302",
+    members: withBody("const now = Date.now(); for (const id of this.counts.keys()) this.counts.set(id, now + 1);"),
+  },
+  "a list with one reading of the clock": {
+    expected: "id, (gather counts entries)",
+    members: withBody("const now = Date.now(); return [...this.counts.values()].filter((due) => due > now);"),
+  },
+  "a count of the entries that refer to a constant": {
+    expected: "RVN302",
+    module: PLANS,
+    members: `${USERS} @Ask() count() { return [...this.users.values()].filter(({ plan }) => plan === PLANS.pro).length; }`,
+  },
+  "a Set of the constants that entries refer to": {
+    expected: "RVN302",
+    module: PLANS,
+    members: `${USERS} @Ask() count() { return new Set([...this.users.values()].map(({ plan }) => plan)).size; }`,
+  },
+  "comparisons that no copy affects": {
+    expected: "id, (gather users entries), (concatenate)",
+    module: PLANS,
+    members: `${USERS} @Ask() count() { return [...this.users.values()].filter(({ plan }) => plan.most === PLANS.pro.most).length; }
+      @Ask() list() { return [...this.users].filter(([, { plan }]) => plan === PLANS.pro).map(([id]) => id); }`,
   },
   "a limit on the size": { expected: "RVN302", members: withBody("if (this.counts.size < 9) this.counts.set(a, 1);") },
   "a read after a wait": {
@@ -362,6 +406,84 @@ export const FIELDS: Cases = {
     expected: "RVN260",
     options: "{ ahead: { vote: function () { this.votes++; } } }",
     members: "votes = 0; @Ask() vote(): number { return this.votes; }",
+  },
+};
+
+/** A service whose second method receives objects and a handle, and has this body. */
+const receiving = (body: string): string =>
+  `${SET} @Ask() run(user: { id: string; score: number; tags: string[] }, others: { id: string; score: number }[], peer: { send(text: string): void; find(): Promise<{ id: string }> }) { ${body} }`;
+
+export const COPIES: Cases = {
+  "a search for an argument": { expected: "RVN179", members: receiving("return others.indexOf(user);") },
+  "arguments as keys": { expected: "RVN179", members: receiving("return new Set(others).size;") },
+  "an argument in a `switch`": {
+    expected: "RVN179",
+    module: 'export const ROOT = { id: "", score: 0 };',
+    members: receiving("switch (others[0]) { case ROOT: return 1; default: return 0; }"),
+  },
+  "a reply in a generic comparison": {
+    expected: "RVN179",
+    module: "const same = <T>(a: T, b: T): boolean => Object.is(a, b);",
+    members: receiving("return peer.find().then(async (first) => same(first, await peer.find()));"),
+  },
+  "an argument in a Set of an entry": {
+    expected: "RVN179",
+    members: `private rooms = new Map<string, Set<{ id: string }>>();
+      @Ask() join(id: string, user: { id: string }): void { this.rooms.getOrInsert(id, new Set()).add(user); }`,
+  },
+  "comparisons of primitives, bytes and handles": {
+    expected: "id, (any)",
+    module: "const same = <T>(a: T, b: T): boolean => a === b;",
+    members: receiving(`const { id } = user; const bytes = Buffer.from(id);
+      return [same(id, others[0].id), others[0] === undefined, new Set(user.tags).has(id), bytes.includes(bytes), new Set([peer]).has(peer)];`),
+  },
+  "an argument that is changed by what it holds": {
+    expected: "id, user.id, error RVN196",
+    members: receiving(
+      "if (user.score > 9) user.score -= this.counts.get(user.id) ?? 0; this.counts.delete(user.id); return user.id;",
+    ),
+  },
+  "elements that are changed in a loop": {
+    expected: "id, (any), error RVN196",
+    members: receiving("for (const other of others) if (other.score > 9) other.score /= 2;"),
+  },
+  "a change that is stored": {
+    expected: "id, user.id",
+    members: receiving("user.score++; const { score } = user; this.counts.set(user.id, score);"),
+  },
+  "a change that is sent": {
+    expected: "id, (any)",
+    members: receiving("user.tags.sort(); peer.send(user.tags.join());"),
+  },
+  "a changed argument that is returned": { expected: "id, (any)", members: receiving("user.score = 0; return user;") },
+  "a `catch` for a handle": {
+    expected: "RVN196",
+    members: receiving("try { peer.send(user.id); } catch { this.counts.delete(user.id); }"),
+  },
+  "a `catch` for a listener": {
+    expected: "RVN196",
+    base: "EventEmitter",
+    members: `${storing("1", "try { this.fail(); } catch { return; }")} private fail(): void { this.emit("error", new Error("Full.")); }`,
+  },
+  "a `catch` that has more to catch": {
+    expected: "id, (any)",
+    members: receiving(
+      "try { peer.send(JSON.parse(user.id)); } catch { return 1; } try { peer.send(''); } finally { user.id; }",
+    ),
+  },
+  "an instance behind an interface": {
+    expected: "RVN121",
+    module: ROOM,
+    members: "@Ask() open(id: string): { rooms: { id: string }[] } { return { rooms: [new Room(id)] }; }",
+  },
+  "the rest of an entry, without its instance": {
+    expected: "(any)",
+    module: ROOM,
+    members: "@Ask() open(id: string) { const { room, ...rest } = { id, room: new Room(id) }; return rest; }",
+  },
+  "a handle as a key": {
+    expected: "RVN305",
+    members: "private all = new Set<() => void>(); @Ask() watch(notify: () => void): void { this.all.add(notify); }",
   },
 };
 

@@ -1,9 +1,15 @@
 import type { PlainVerdict } from "../../../../plugin/frontend/plain/provePlain.ts";
-import { FIELDS, KEYS, MODULES, sourceOf, SPANNING } from "./cases.ts";
+import { COPIES, FIELDS, KEYS, MODULES, sourceOf, SPANNING } from "./cases.ts";
 import { GAME_SERVER } from "./gameServer.ts";
 import { proveAll, summarise } from "./proveAll.ts";
 
-const GROUPS = { keys: KEYS, "methods that span keys": SPANNING, "fields and arguments": FIELDS, modules: MODULES };
+const GROUPS = {
+  keys: KEYS,
+  "methods that span keys": SPANNING,
+  "fields and arguments": FIELDS,
+  copies: COPIES,
+  modules: MODULES,
+};
 const CASES = Object.values(GROUPS).flatMap((group) => Object.values(group));
 
 const DESCRIBED = {
@@ -20,6 +26,22 @@ const DESCRIBED = {
       }
       @Ask() entry(id: string) { return this.tags.get(id); }
       @Ask() copy(id: string) { return { ...this.tags.get(id) }; }`,
+  }),
+  "results.ts": sourceOf({
+    module: "export class Denied { constructor(readonly wait: number) {} }",
+    members: `private carts = new Map<string, { items: string[] }>();
+      @Ask() open(id: string) { let cart = this.carts.get(id); if (!cart) { cart = { items: [] }; this.carts.set(id, cart); } return cart; }
+      @Ask() items(id: string) { const cart = this.carts.get(id) ?? { items: [] }; this.carts.set(id, cart); return cart.items; }
+      @Ask() live(id: string) { const cart = this.carts.get(id); if (!cart?.items.length) { this.carts.delete(id); return; } return cart; }
+      @Ask() lease(id: string) { setTimeout(() => this.carts.delete(id)); return this.carts.get(id); }
+      @Ask() take(id: string) { const cart = this.carts.get(id); this.carts.delete(id); return cart; }
+      @Ask() swap(id: string) { const cart = this.carts.get(id); this.carts.set(id, { items: [] }); return cart; }
+      @Ask() deny(earlier: Denied) { return new Denied(earlier.wait + 1); }`,
+  }),
+  "help.ts": sourceOf({
+    members: `private seen = new Set<string>(); private timer = setInterval(() => this.seen.clear(), 1000);
+      @Ask() see(id: string, hooks: { done(): void; skipped?(): void }): void { this.seen.add(id); hooks.done(); }
+      @Ask() close(): void { clearInterval(this.timer); }`,
   }),
   "constants.ts": sourceOf({
     module: `const LITERAL = 3; const salt = process.env.SALT ?? Math.random(); const WORD = /a/;
@@ -97,6 +119,13 @@ it("depends on the application only where no comparison at run time would see it
   expect(searchedBy("export const LIMITS = { most: 1 };")).toEqual([]);
 });
 
+it("gives help for an optional method of a handle, and for a method that cancels an interval", () => {
+  expect(diagnosticsOf("help.ts").map(({ help }) => help)).toEqual([
+    expect.stringContaining("make `skipped` required"),
+    expect.stringContaining("`stop` cancels the intervals"),
+  ]);
+});
+
 describe("the game server", () => {
   it("is refused only for its scores", () => {
     expect(diagnosticsOf("game.ts")).toMatchObject([
@@ -134,6 +163,19 @@ describe("the description of a service", () => {
     expect([methods["entry"]?.result, methods["copy"]?.result]).toEqual(["state", undefined]);
     expect(classes.map(({ name }) => name)).toEqual(["Money", "Overdrawn"]);
     expect(ports).toEqual(["store"]);
+  });
+
+  it("marks a result as state only if it stays there", () => {
+    const methods = Object.entries(proved("results.ts").service.methods);
+    const marked = methods.filter(([, { result }]) => result === "state").map(([name]) => name);
+    expect(marked).toEqual(["open", "items", "live", "lease"]);
+  });
+
+  it("keeps a class without methods in a result, and takes it as a record", () => {
+    const { methods, classes } = proved("results.ts").service;
+    expect(classes).toMatchObject([{ name: "Denied" }]);
+    expect(methods["deny"]?.result).toBe("instances");
+    expect(methods["deny"]?.parameters[0]?.holdsInstances).toBeUndefined();
   });
 
   it("lists the constants that may differ between threads, and the sinks", () => {

@@ -17,8 +17,9 @@ export function checkCatches(facts: ServiceFacts, refusals: Refusals): void {
   const mayThrow = (node: ts.Node): boolean => {
     if (ts.isThrowStatement(node) || ts.isAwaitExpression(node) || node.kind === ts.SyntaxKind.AwaitKeyword)
       return true;
-    if (!(ts.isCallExpression(node) || ts.isNewExpression(node)) || sends.has(node) || callees.has(node)) return false;
+    if (sends.has(node) || callees.has(node)) return false;
     if (ts.isNewExpression(node)) return !isErrorType(checker, checker.getTypeAtLocation(node));
+    if (!ts.isCallExpression(node)) return false;
     const callee = unwrapped(node.expression);
     const receivers = isAccess(callee) ? facts.valuesOf(callee.expression) : [];
     return receivers.length === 0 || receivers.some(({ kind }) => kind !== "builtin");

@@ -13,8 +13,8 @@ import { accessedName, nameOf } from "./pointsTo/evaluate.ts";
 import { ARGUMENT, ELEMENTS, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
 import type { FunctionCode } from "./serviceClass.ts";
 
-/** These only hand the elements to a callback, or to their result. */
-const VISITING = /^(?:forEach|map|filter|find|some|every|reduce|values|entries|get|at)$/;
+/** These only hand the elements to a callback, or return one. */
+const VISITING = /^(?:forEach|map|find|some|every)$/;
 
 export function findOutParameters(facts: ServiceFacts, { ofMethods }: ServiceParameters): readonly Diagnostic[] {
   const written = new Set(facts.effects("write", "call").flatMap(({ objects }) => [...objects]));
@@ -62,9 +62,8 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
 
   const changes = writes.map(({ node }) => {
     const { parent } = node;
-    return isAccess(node) && (isAssignment(parent) || isUpdate(parent) || ts.isDeleteExpression(parent))
-      ? parent
-      : node;
+    const isTarget = isAssignment(parent) || isUpdate(parent) || ts.isDeleteExpression(parent);
+    return isAccess(node) && isTarget ? parent : node;
   });
   // What these read goes only into the argument.
   const closed = changes.filter((node) => isDropped(node, checker) && !facts.effectsOf(node).some(isVisible));
@@ -75,8 +74,9 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
   /** @param name Undefined for an element, and for a computed name. */
   const readsChange = (name: string | undefined, read: ts.Node): boolean => {
     const isElement = name === undefined || /^(?:\d+|length|size)$/.test(name);
-    const isChanged = names.has(name) || names.has(undefined) || (isElement && names.has(ELEMENTS));
-    return (isChanged || (ts.isElementAccessExpression(read) && name === undefined)) && !isEarlier(read);
+    const isComputed = names.has(undefined) || (name === undefined && ts.isElementAccessExpression(read));
+    const isChanged = names.has(name) || (isElement && names.has(ELEMENTS));
+    return (isComputed || isChanged) && !isEarlier(read);
   };
 
   /** Tests the use of an expression whose value may be the argument, or a part of it. */
@@ -87,14 +87,16 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
     if (ts.isIfStatement(parent) || ts.isExpressionStatement(parent)) return false;
     if (ts.isBinaryExpression(parent)) return parent.operatorToken.kind !== ts.SyntaxKind.QuestionQuestionToken;
     if (ts.isForOfStatement(parent)) return readsChange(undefined, node);
-    if (ts.isCallExpression(parent)) return search.calleeOf(parent) === undefined;
+    if (ts.isCallExpression(parent))
+      return search.calleeOf(parent)?.parameters.some(({ dotDotDotToken }) => dotDotDotToken !== undefined) ?? true;
     if (!isAccess(parent)) return true;
     const [name, call] = [accessedName(parent), parent.parent];
     if (!ts.isCallExpression(call) || call.expression !== parent) return readsChange(name, parent);
     // A test before the write, as in `if (!out.includes(tag))`, does not use what was written.
     const isGuard = ts.isPrefixUnaryExpression(call.parent) && ts.isIfStatement(call.parent.parent);
     if (isGuard && (name === "has" || name === "includes")) return false;
-    return !VISITING.test(name ?? "") || readsChange(undefined, call);
+    const isFollowed = VISITING.test(name ?? "") && facts.pointsTo.heap.callees.has(call);
+    return !isFollowed || readsChange(undefined, call);
   };
   const isUse = (node: ts.Node): boolean => {
     if (ts.isBindingElement(node)) {

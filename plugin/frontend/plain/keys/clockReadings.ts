@@ -23,7 +23,7 @@ export function isOnlyCompared(reading: ts.Node, root: ts.Node, search: UseSearc
   const mentionsOf = (variable: ts.Node | undefined): readonly ts.Node[] | undefined => {
     if (variable === undefined || !(ts.isVariableDeclaration(variable) || ts.isParameter(variable))) return undefined;
     const isField = ts.isParameterPropertyDeclaration(variable, variable.parent);
-    const { name } = variable as ts.VariableDeclaration | ts.ParameterDeclaration;
+    const { name } = variable;
     if (isField || !ts.isIdentifier(name)) return undefined;
     return nodesIn(ownerOf(variable)).filter((node) => node !== name && search.declarationOf(node) === variable);
   };

@@ -55,5 +55,6 @@ function isInClosure(node: ts.Node, scope: Scope): boolean {
   if (ts.findAncestor(node, ts.isFunctionLike) !== scope.code) return true;
   const { caller } = scope;
   const [site] = [...(caller?.entered ?? [])].find(([, entered]) => entered === scope) ?? [];
-  return caller !== undefined && site !== undefined && (!ts.isCallExpression(site) || isInClosure(site, caller));
+  if (caller === undefined || site === undefined) return false;
+  return !ts.isCallExpression(site) || isInClosure(site, caller);
 }

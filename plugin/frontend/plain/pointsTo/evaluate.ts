@@ -232,7 +232,8 @@ export class PointsTo {
     const { phase } = this.heap.frame;
     const isShared = ({ kind, phase }: AbstractObject): boolean =>
       (kind === "data" || kind === "foreign") && isBeforeCalls(phase);
-    const matters = values.some(isReceived) || ((phase === "call" || phase === "construct") && values.some(isShared));
+    const isOfService = phase === "call" || phase === "construct";
+    const matters = values.some(isReceived) || (isOfService && values.some(isShared));
     return matters && this.#isPrimitive(node) ? [] : values;
   }
 

@@ -455,6 +455,10 @@ export const COPIES: Cases = {
     expected: "id, (any)",
     members: receiving("user.tags.sort(); peer.send(user.tags.join());"),
   },
+  "changed elements that are returned in another array": {
+    expected: "id, (any)",
+    members: receiving("for (const other of others) other.score = 0; return others.filter(({ id }) => id);"),
+  },
   "a changed argument that is returned": { expected: "id, (any)", members: receiving("user.score = 0; return user;") },
   "a `catch` for a handle": {
     expected: "RVN196",

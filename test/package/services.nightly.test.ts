@@ -137,7 +137,7 @@ describe("under tsx", () => {
   });
 });
 
-it("gives the threads the semantics of an edited base of tsconfig.json, and builds a deleted rewritten/ again", () => {
+it("gives the threads the semantics of an edited base of tsconfig.json, and fills a deleted cache again", () => {
   const base = (useDefineForClassFields: boolean): Files => ({
     "base.json": { compilerOptions: { module: "nodenext", target: "es2022", strict: true, useDefineForClassFields } },
   });
@@ -161,9 +161,9 @@ it("gives the threads the semantics of an edited base of tsconfig.json, and buil
   );
   expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n1 1\n/);
   writeFiles(cwd, base(false));
-  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n0 0\nBuilding/);
-  rmSync(join(cwd, "src/rewritten"), { recursive: true });
-  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n0 0\nBuilding/);
+  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n0 0\n/);
+  rmSync(join(cwd, "../node_modules/.cache"), { recursive: true });
+  expect(node(cwd, TSX, "src/main.ts")).toMatch(/^passed\n0 0\n/);
 });
 
 describe("a script", () => {

@@ -11,7 +11,7 @@ import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
-import { checkCatches } from "./catches.ts";
+import { findUnreachableCatches } from "./catches.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
@@ -51,6 +51,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [
     ...findOutParameters(facts, parameters),
+    ...findUnreachableCatches(facts),
     ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic),
   ];
   const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({
@@ -84,7 +85,6 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   if (isWhole) checkPredictors(facts, refusals);
   const methods = describeMethods(facts, parameters, routes, signatures);
   checkEffects(facts, signatures, refusals);
-  checkCatches(facts, refusals);
   const promised = checkPromise(facts, unread, refusals);
   for (const name of isolatedFields(open, role).filter((field) => !service.members.has(field)))
     refusals.report(

@@ -324,7 +324,7 @@ export class MethodRoutes {
         use.node,
         {
           label: "the entries lie on all threads",
-          help: `split it: one synchronous method that only reads all entries, and one that changes the entry of a key. The application calls both.${this.#clockHelp(code)}`,
+          help: `split it: one synchronous method that only reads all entries, and one that changes the entry of a key. The application calls both.${first === undefined ? this.#clockHelp(code) : ""}`,
         },
       );
     if (first === undefined)

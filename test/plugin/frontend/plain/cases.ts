@@ -461,11 +461,11 @@ export const COPIES: Cases = {
   },
   "a changed argument that is returned": { expected: "id, (any)", members: receiving("user.score = 0; return user;") },
   "a `catch` for a handle": {
-    expected: "RVN196",
+    expected: "id, user.id, error RVN196",
     members: receiving("try { peer.send(user.id); } catch { this.counts.delete(user.id); }"),
   },
   "a `catch` for a listener": {
-    expected: "RVN196",
+    expected: "id, error RVN196",
     base: "EventEmitter",
     members: `${storing("1", "try { this.fail(); } catch { return; }")} private fail(): void { this.emit("error", new Error("Full.")); }`,
   },

@@ -35,12 +35,17 @@ interface Held {
   sent: number;
 }
 
+/** A thread that awaits a call says so at once, but the call may fail before that message arrives. */
+const KEEP_FAILURE_MILLISECONDS = 10_000;
+
 export class ApplicationObjects implements ApplicationPort {
   readonly #options: ApplicationOptions;
   readonly #log: Log;
   readonly #ports: SharedPorts;
   readonly #held = new Map<number, Held>();
   readonly #numbers = new WeakMap<object, number>();
+  /** The calls of `void` methods that are running, or have just failed. */
+  readonly #calls = new Map<number, Promise<unknown>>();
   #next: number;
 
   constructor(options: ApplicationOptions) {
@@ -79,16 +84,17 @@ export class ApplicationObjects implements ApplicationPort {
       const result = this.#call(object, use);
       if (use.result !== undefined && hasIdentity(targetOfSink(result)))
         this.#held.set(use.result, { object: result, sent: 1 });
-      else if (isPromise(result)) result.catch((error: unknown) => this.#report(use, error));
+      else if (isPromise(result)) this.#follow(use, result);
     } catch (error) {
       // No method is left on the stack to catch a listener's error.
       if (use.target === EMITTER) throwUncaught(error);
-      else this.#report(use, error);
+      else this.#follow(use, Promise.reject(error));
     }
   }
 
   async ask(use: ObjectUse): Promise<Wrapped> {
-    const { target } = use;
+    const { target, call } = use;
+    if (call !== undefined) return (await this.#calls.get(call), { data: undefined });
     const { service, packing } = this.#options;
     const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
     const data = await this.#call(object, use);
@@ -111,6 +117,17 @@ export class ApplicationObjects implements ApplicationPort {
     }
     const receiver = path.length === 0 ? undefined : owner;
     return Reflect.apply(method, receiver, this.#options.packing.unwrap(values) as readonly unknown[]);
+  }
+
+  #follow(use: ObjectUse, end: Promise<unknown>): void {
+    const { call } = use;
+    if (call === undefined) return void end.catch((error: unknown) => this.#report(use, error));
+    const forget = (): void => void this.#calls.delete(call);
+    this.#calls.set(call, end);
+    end.then(forget, (error: unknown) => {
+      this.#report(use, error);
+      setTimeout(forget, KEEP_FAILURE_MILLISECONDS).unref();
+    });
   }
 
   #report({ path }: ObjectUse, error: unknown): void {

@@ -5,6 +5,7 @@
  *     await tabs.charge("ada", new Money(5)); // the instance is packed with its class
  *     await game.lobby();                     // each partition gets the call, and the first replies
  */
+import { isMap, isSet } from "node:util/types";
 import type { PlainMethod, PlainParameter, PlainService } from "../../decorators/plainService.ts";
 import type { Definitions } from "../../decorators/schema.ts";
 import { NotSent } from "../client/notSent.ts";
@@ -128,7 +129,17 @@ function freezeDeeply(root: unknown): unknown {
   const values = new Set([root]);
   for (const value of values) {
     if (!hasIdentity(value) || ArrayBuffer.isView(value)) continue;
-    for (const [, part] of partsOf(Object.freeze(value))) if (hasIdentity(part)) values.add(part);
+    for (const [, part] of partsOf(value)) if (hasIdentity(part)) values.add(part);
+    // Freezing does not cover the entries of a collection.
+    if (isMap(value) || isSet(value))
+      for (const name of WRITING_METHODS) if (name in value) Object.defineProperty(value, name, { value: refuseWrite });
+    Object.freeze(value);
   }
   return root;
+}
+
+const WRITING_METHODS = ["add", "set", "delete", "clear", "getOrInsert", "getOrInsertComputed"];
+
+function refuseWrite(): never {
+  throw new TypeError("This is a copy of a service's state, so the change would be lost. Make it in a method.");
 }

@@ -38,7 +38,10 @@ export function findUnreachableCatches(facts: ServiceFacts): readonly Diagnostic
   return [...statements].flatMap(({ tryBlock, catchClause }) => {
     const nodes = catchClause ? facts.codeRunBy(tryBlock).flatMap((code) => nodesIn(code)) : [];
     const send = nodes.find((node) => sends.has(node));
-    if (send === undefined || nodes.some(mayThrow)) return [];
+    if (send === undefined) return [];
+    // A `try` around one call is meant for that call, although an argument such as `JSON.stringify(state)` may throw too.
+    const isOnlyStatement = tryBlock.statements.length === 1 && tryBlock.statements[0] === send.parent;
+    if (!isOnlyStatement && nodes.some(mayThrow)) return [];
     return createDiagnostic(
       "RVN196",
       "no `catch` can see the exception of a listener or a handle",

@@ -75,13 +75,6 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
       (argument) => !facts.valuesOf(argument).some((value) => objects.has(value)),
     ))
       signatures.checkCopy(checker.getTypeAtLocation(operand), facts.valuesOf(operand), "this argument", operand);
-  // TypeScript admits an async function there, for which the plain class would wait.
-  for (const { node } of facts.effects("send", "call"))
-    if (ts.isAwaitExpression(node.parent) && checker.getTypeAtLocation(node) === checker.getVoidType())
-      refusals.report(node, "RVN121", "this `await` would not wait for the application", node.parent, {
-        label: "a method of a handle that returns `void` has no reply",
-        help: "declare its result as `void | Promise<void>`, or remove the `await`.",
-      });
   for (const { node, objects } of facts.effects("sink", "call"))
     for (const operand of objects.size > 0 ? operandsOf(node) : [])
       if (isCallableType(checker.getTypeAtLocation(operand)))

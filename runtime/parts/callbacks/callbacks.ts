@@ -117,8 +117,7 @@ export class Callbacks {
       // The copy of `log.info.bind(log)` would lack its receiver.
       if (path.at(-1) === "bind" && values.length === 1 && typeof values[0] === "function")
         return this.sinkAt(target, path.slice(0, -1), root);
-      const { deployment, instance } = this.#host;
-      const [result, holder] = [-(++this.#results * deployment.instances.length + instance.number), {}];
+      const [result, holder] = [this.#numberResult(), {}];
       post("tell", path, values, result);
       this.#collected.register(holder, result);
       return this.sinkAt(result, [], holder);
@@ -136,6 +135,30 @@ export class Callbacks {
   sinkMethod(target: number, name: string): (...values: readonly unknown[]) => void {
     return (...values) =>
       this.#post("tell", { target, path: [name], values: { packed: this.packing.pack(values, "flatten") } });
+  }
+
+  /** No other thread chooses the same number. */
+  #numberResult(): number {
+    const { deployment, instance } = this.#host;
+    return -(++this.#results * deployment.instances.length + instance.number);
+  }
+
+  /**
+   * TypeScript admits an async function as a `void` method, and the plain class may wait for its promise. The result is a
+   * thenable, so that only a call which some code awaits costs a reply.
+   */
+  #tell(target: number, path: readonly string[], values: readonly unknown[]): PromiseLike<void> {
+    const use = { target, path, values: this.packing.wrap(values), call: this.#numberResult() };
+    this.#post("tell", use);
+    return {
+      then: (onEnd, onFailure) => {
+        // The analysis of hosted code assumes that this call suspends nothing.
+        if (this.packing.isHosted)
+          throw new TypeError("This service cannot wait for a handle's void method. Declare its result as a promise.");
+        const reply = this.#send("ask", { ...use, values: { data: [] } }) as PromiseLike<unknown>;
+        return reply.then((): void => undefined).then(onEnd, onFailure);
+      },
+    };
   }
 
   #reporting(work: () => void): void {
@@ -165,9 +188,7 @@ export class Callbacks {
   #createProxy(target: number, asked: ReadonlySet<string>): object {
     const methodOf = (name: string, path = [name]): object => {
       return (...values: readonly unknown[]) =>
-        asked.has(name)
-          ? this.ask(target, path, values)
-          : this.#post("tell", { target, path, values: this.packing.wrap(values) });
+        asked.has(name) ? this.ask(target, path, values) : this.#tell(target, path, values);
     };
     const proxy = Object.defineProperty(isFunctionHandle(target) ? methodOf("", []) : {}, BOUND, { value: true });
     for (const name of this.#methods) {

@@ -65,6 +65,14 @@ it("takes no result from a callback that returns nothing, although another callb
   expect([await rooms.move("hall"), lines.filter((line) => line.includes("failed"))]).toEqual([5, []]);
 });
 
+it("waits for an async function that is passed as a void callback, where the class does", async () => {
+  const work = jest.fn(async () => [await rooms.move("hall"), await rooms.move("hall")]) as () => void;
+  expect(await rooms.lock("hall", work)).toBe(2);
+  await rooms.run("hall", work);
+  expect(await rooms.move("hall")).toBe(3);
+  await expect(rooms.lock("hall", () => void JSON.parse("{"))).rejects.toThrow(/JSON/);
+});
+
 it("stops after the work of the thread pool, beside an interval", async () => {
   const done = jest.fn();
   await rooms.tick("hall");
@@ -140,8 +148,10 @@ it("delivers an error whole, with the frames of the method", async () => {
 });
 
 it("freezes the copy of an object of the state, because a write to it would be lost", async () => {
-  const { names } = await rooms.tag("hall", "new");
+  const { names, seen } = await rooms.tag("hall", "new");
   expect(() => names.push("vip")).toThrow(/not extensible/);
+  expect(() => seen.add("vip")).toThrow(/would be lost/);
+  expect(seen).toEqual(new Set());
 });
 
 it("has a clock that moves within a call", async () => {

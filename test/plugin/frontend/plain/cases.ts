@@ -374,10 +374,6 @@ export const FIELDS: Cases = {
     module: ROOM,
     members: storing("1", 'this.emit("opened", new Room(id));'),
   },
-  "an awaited handle without a reply": {
-    expected: "RVN121",
-    members: "@Ask() async run(work: () => void) { await work(); }",
-  },
   "a handle that is returned": { expected: "RVN121", members: "@Ask() echo(notify: () => void) { return notify; }" },
   "a socket with properties": {
     expected: "RVN121",
@@ -469,10 +465,14 @@ export const COPIES: Cases = {
     base: "EventEmitter",
     members: `${storing("1", "try { this.fail(); } catch { return; }")} private fail(): void { this.emit("error", new Error("Full.")); }`,
   },
+  "a `catch` for a handle whose argument is computed": {
+    expected: "id, user.id, error RVN196",
+    members: receiving("try { peer.send(JSON.stringify(user)); } catch { this.counts.delete(user.id); }"),
+  },
   "a `catch` that has more to catch": {
     expected: "id, (any)",
     members: receiving(
-      "try { peer.send(JSON.parse(user.id)); } catch { return 1; } try { peer.send(''); } finally { user.id; }",
+      "try { const text = JSON.parse(user.id); peer.send(text); } catch { return 1; } try { peer.send(''); } finally { user.id; }",
     ),
   },
   "an instance behind an interface": {

@@ -49,7 +49,7 @@ class Room {
 export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; paid: [pot: Money] }> {
   readonly #rooms = new Map<string, Room>();
   private readonly moves: { [room: string]: number } = {};
-  private readonly tags = new Map<string, { names: string[] }>();
+  private readonly tags = new Map<string, { names: string[]; seen: Set<string> }>();
   private readonly games = new Map<string, { players: { wins: number }[]; turn: { wins: number } }>();
   private readonly store = port<Store>("store");
 
@@ -128,8 +128,8 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
     console.log(`noted ${id}`);
   }
 
-  @Ask() tag(id: string, name: string): { names: string[] } {
-    const found = this.tags.getOrInsert(id, { names: [] });
+  @Ask() tag(id: string, name: string): { names: string[]; seen: Set<string> } {
+    const found = this.tags.getOrInsert(id, { names: [], seen: new Set() });
     found.names.push(name);
     return found;
   }
@@ -151,6 +151,16 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
 
   @Ask() async fetch(id: string, load: () => Promise<number>): Promise<void> {
     this.moves[id] = await load();
+  }
+
+  @Ask() async lock(id: string, work: () => void): Promise<number> {
+    await Promise.all([work].map((run) => Promise.resolve(run())));
+    return this.moves[id] ?? 0;
+  }
+
+  @Ask() run(id: string, work: () => void): void {
+    this.moves[id] = 0;
+    return work();
   }
 
   @Ask() announce(text: string): void {

@@ -73,7 +73,8 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
     ts.findAncestor(read, isRepeated) === code && changes.every((node) => encloses(code, node) && read.end <= node.pos);
   /** @param name Undefined for an element, and for a computed name. */
   const readsChange = (name: string | undefined, read: ts.Node): boolean => {
-    const isElement = name === undefined || /^(?:\d+|length|size)$/.test(name);
+    // A count, as in `return errors.length === 0`, leaves the elements to the caller.
+    const isElement = name === undefined || /^\d+$/.test(name);
     const isComputed = names.has(undefined) || (name === undefined && ts.isElementAccessExpression(read));
     const isChanged = names.has(name) || (isElement && names.has(ELEMENTS));
     return (isComputed || isChanged) && !isEarlier(read);

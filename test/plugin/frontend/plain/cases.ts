@@ -380,6 +380,10 @@ export const FIELDS: Cases = {
     members:
       "@Ask() greet(socket: { open: boolean; send(text: string): void }): void { if (socket.open) socket.send(''); }",
   },
+  "an argument that is filled and counted": {
+    expected: "(any), error RVN196",
+    members: "@Ask() check(errors: string[]): boolean { errors.push('missing'); return errors.length === 0; }",
+  },
   "an argument that is only filled": {
     expected: "(any), error RVN196",
     module: "function add(to: string[]): void { to.push('x'); }",

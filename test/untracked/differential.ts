@@ -47,7 +47,7 @@ export function protocolSubject(files: Texts, steps: number): Subject {
   const isRewritten = result.plans.length > 0 && !isUnwritten;
   const { protocol, rewrite, schema } = result;
   return {
-    parts: isRewritten ? listParts(protocol, rewrite, schema, new ProgramSources(open)) : undefined,
+    parts: isRewritten ? ["analysed", ...listParts(protocol, rewrite, schema, new ProgramSources(open))] : undefined,
     sources: { ...files, ...(Object.fromEntries(emitted) as Texts) },
     deployments: (modules) => {
       const system = { ...(modules.loadDefault("run.ts") as SystemDefinition), schema: result.schema };

@@ -88,7 +88,7 @@ export class ApplicationObjects implements ApplicationPort {
     } catch (error) {
       // No method is left on the stack to catch a listener's error.
       if (use.target === EMITTER) throwUncaught(error);
-      else this.#follow(use, Promise.reject(error));
+      else this.#follow(use, rejectWith(error));
     }
   }
 
@@ -138,6 +138,12 @@ export class ApplicationObjects implements ApplicationPort {
 
 function follow(root: unknown, path: readonly string[]): unknown {
   return path.reduce((owner, name): unknown => Reflect.get(Object(owner) as object, name), root);
+}
+
+function rejectWith(error: unknown): Promise<never> {
+  return new Promise(() => {
+    throw error;
+  });
 }
 
 function throwUncaught(error: unknown): void {

@@ -46,8 +46,9 @@ export function protocolSubject(files: Texts, steps: number): Subject {
   const isUnwritten = result.files.length === 0 && result.diagnostics.some(({ severity }) => severity === "error");
   const isRewritten = result.plans.length > 0 && !isUnwritten;
   const { protocol, rewrite, schema } = result;
+  const listed = isRewritten ? listParts(protocol, rewrite, schema, new ProgramSources(open)) : undefined;
   return {
-    parts: isRewritten ? ["analysed", ...listParts(protocol, rewrite, schema, new ProgramSources(open))] : undefined,
+    parts: listed && ["analysed", ...listed],
     sources: { ...files, ...(Object.fromEntries(emitted) as Texts) },
     deployments: (modules) => {
       const system = { ...(modules.loadDefault("run.ts") as SystemDefinition), schema: result.schema };

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { SET_OPERATIONS } from "../../../../decorators/collections.ts";
 import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuationModels.ts";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
-import { EMITTER_MODELS } from "../../../../plugin/core/library/emitterModel.ts";
+import { EMITTER } from "../../../../plugin/core/library/emitterModel.ts";
 import { NODE_MODELS } from "../../../../plugin/core/library/nodeLibrary.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
@@ -14,8 +14,8 @@ import { evaluate } from "./values.ts";
 
 const models = evaluateModels();
 
-/** These models only summarise their members. operations/continuations.full.test.ts and eventsAndHandles.full.test.ts test them. */
-const summaries = [...(CONTINUATION_MODELS + EMITTER_MODELS + NODE_MODELS).matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(
+/** These models only summarise their members. operations/continuations.full.test.ts tests them. */
+const summaries = [...(CONTINUATION_MODELS + NODE_MODELS).matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(
   ([, name]) => name ?? "",
 );
 
@@ -214,7 +214,8 @@ describe("the models", () => {
   });
 
   it("all have a test", () => {
-    expect([...Object.keys(CALLS), ...INNER].sort()).toEqual(
+    // That of the emitter is eventsAndHandles.full.test.ts.
+    expect([...Object.keys(CALLS), ...INNER, EMITTER].sort()).toEqual(
       rowsOf("model")
         .map(([name]) => name)
         .filter((name) => !summaries.includes(name) && !FORWARDING.test(name))

@@ -154,7 +154,7 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
   }
 
   @Ask() async lock(id: string, work: () => void): Promise<number> {
-    await Promise.all([work].map((run) => Promise.resolve(run())));
+    await Promise.all([Promise.resolve().then(work)]);
     return this.moves[id] ?? 0;
   }
 

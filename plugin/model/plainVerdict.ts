@@ -22,7 +22,7 @@ export type ProofOutcome<Diagnostic> = {
       readonly inputs: readonly string[];
       /** The modules of the application on which it depends too. */
       readonly searched: readonly string[];
-      /** What `isolated` is taken to cover. */
+      /** The uses that `isolated` covers. */
       readonly promised: readonly string[];
     }
   /** The service uses a feature that only the hosted runtime has. */

@@ -17,7 +17,7 @@ export interface ProvedService extends DeclaredService {
   readonly inputs: readonly string[];
   /** Those of the application on which it depends too. */
   readonly searched: readonly string[];
-  /** What its `isolated` is taken to promise. */
+  /** The uses that its `isolated` covers. */
   readonly promised: readonly string[];
   readonly computedAhead: Role["computedAhead"];
   /** Why no cluster can run it. Only a build asks that. */

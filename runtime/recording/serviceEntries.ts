@@ -1,4 +1,4 @@
-/** What a recording holds of the calls on a service's plain class. */
+/** The recorded calls on a service's plain class. */
 import { inspect, types } from "node:util";
 import type { HandleSchema } from "../../decorators/schema.ts";
 import type { RecordedEntry } from "./recorder.ts";
@@ -14,7 +14,7 @@ export interface RecordedSignatures {
   readonly methods: { readonly [method: string]: Handles };
 }
 
-/** What a method of a handle has resolved with. */
+/** The value with which a method of a handle has resolved. */
 export interface HandleAnswer {
   readonly method: string;
   /** See {@link printQuestion}. */

@@ -65,7 +65,7 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
     const isTarget = isAssignment(parent) || isUpdate(parent) || ts.isDeleteExpression(parent);
     return isAccess(node) && isTarget ? parent : node;
   });
-  // What these read goes only into the argument.
+  // The values that these read go only into the argument.
   const closed = changes.filter((node) => isDropped(node, checker) && !facts.effectsOf(node).some(isVisible));
   const names = new Set(writes.map(({ name }) => name));
   const isRepeated = (node: ts.Node): boolean => ts.isFunctionLike(node) || ts.isIterationStatement(node, false);

@@ -5,6 +5,7 @@
  *     const next = counter();                  // each thread has its own
  *     @Ask() take(queue: string) { return next(); }
  *
+ * Each event is compared with those of the call that has caused it, so only the order within a key counts.
  * Real clocks and random sources make results differ too, so a difference counts only if it survives several repetitions.
  */
 import { inspect, types } from "node:util";
@@ -41,7 +42,7 @@ export async function compareThreads(
     const { made, run } = await runFirst(subject, scenario, hanging, BUDGET * Math.min(1, lanes / scenarios.length));
     differences.push(await findDifference(subject, made, run));
     for (const [index, { method, isRepeated }] of made.calls.entries()) {
-      if ("value" in (run.outcomes[index] ?? {})) returned.add(method);
+      if ("value" in (run.outcomes[index]?.result ?? {})) returned.add(method);
       if (isRepeated !== true) counts[scenario === generated ? "generated" : "recorded"] += 1;
     }
   };
@@ -81,9 +82,12 @@ async function findDifference(subject: Subject, scenario: Scenario, first: Run):
     const calls = scenario.calls.slice(0, (suspects.at(-1)?.call ?? -1) + 1);
     const run = await runScenario(subject, { ...scenario, calls }, { threads, pause, patience: LONG_PATIENCE });
     const actual = [...run.outcomes, ...(run.hung === undefined ? [] : [HUNG])].map(flatten);
-    suspects = suspects.filter(
-      ({ call, path }) => call < actual.length && (actual[call]?.get(path) === expected[call]?.get(path)) === isEqual,
-    );
+    suspects = suspects.filter(({ call, path }) => {
+      const part = actual[call]?.get(path);
+      // The number of a timer's events depends on the length of the run.
+      const isComparable = path.startsWith("later") ? part !== undefined : call < actual.length;
+      return isComparable && (part === expected[call]?.get(path)) === isEqual;
+    });
     return run;
   };
   for (let repetition = 0; repetition < REPETITIONS && suspects.length > 0; repetition += 1) {
@@ -98,15 +102,15 @@ async function findDifference(subject: Subject, scenario: Scenario, first: Run):
   return {
     method: calls.at(-1)?.method ?? "",
     calls: calls.map(({ method, args }) => `${method}(${args.map(print).join(", ")})`),
-    onOne: printOutcome(first.outcomes[found.call]),
-    onTwo: printOutcome(onTwo.outcomes[found.call]),
+    onOne: printOutcome(first.outcomes[found.call], found.path),
+    onTwo: printOutcome(onTwo.outcomes[found.call], found.path),
   };
 }
 
-const HUNG: Outcome = { error: "no result" };
+const HUNG: Outcome = { result: { error: "no result" }, events: [], later: [] };
 
 /** Lists the parts of an outcome by their paths, so that a timestamp in a result does not hide its other properties. */
-function flatten(outcome: Outcome): ReadonlyMap<string, string> {
+function flatten({ result, events, later }: Outcome): ReadonlyMap<string, string> {
   const parts = new Map<string, string>();
   const visit = (value: unknown, path: string, outer: readonly unknown[]): void => {
     const children = outer.includes(value) ? undefined : childrenOf(value);
@@ -116,7 +120,9 @@ function flatten(outcome: Outcome): ReadonlyMap<string, string> {
     );
     for (const [index, child] of children?.entries() ?? []) visit(child, `${path}.${String(index)}`, [...outer, value]);
   };
-  visit(outcome, "", []);
+  visit(result, "result", []);
+  visit(events, "events", []);
+  for (const [index, event] of later.entries()) visit(event, `later.${String(index)}`, []);
   return parts;
 }
 
@@ -131,9 +137,14 @@ function childrenOf(value: unknown): readonly unknown[] | undefined {
     : Object.entries(value);
 }
 
-function printOutcome(outcome: Outcome | undefined): string {
+/** @param path The part that has differed; see `flatten`. */
+function printOutcome(outcome: Outcome | undefined, path: string): string {
   if (outcome === undefined) return "never returns";
-  return "value" in outcome ? `returns ${print(outcome.value)}` : `throws ${outcome.error}`;
+  const { result, events, later } = outcome;
+  const [part, index] = path.split(".");
+  if (part === "later") return `later emits ${print(later[Number(index)])}`;
+  if (part === "events") return `emits ${events.map(print).join(" and ") || "nothing"}`;
+  return "value" in result ? `returns ${print(result.value)}` : `throws ${result.error}`;
 }
 
 function print(value: unknown): string {

@@ -1,4 +1,5 @@
 /** Links a plain service as a bundler would: the application's part, and the program of its threads. */
+import { EventEmitter } from "node:events";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
@@ -30,8 +31,10 @@ export async function loadSubject(
   const role = service.role as new (...args: readonly unknown[]) => object;
   attachBuild([role], { services: built, program: gzipSync(worker.code).toString("base64") });
   const ports = Object.fromEntries(service.ports.map((port) => [port, () => INERT_PORT]));
-  const start: Subject["start"] = async (args, threads) => {
+  const start: Subject["start"] = async (args, threads, listener) => {
     const methods = await startService(role, { args, threads, ports, log: () => undefined });
+    // The names of the events are not known, and an emitter has no listener for all.
+    if (methods instanceof EventEmitter) methods.emit = (...event) => (listener(event), true);
     return { methods, stop: () => stop(methods) };
   };
   return { subject: { service, start }, inputs: inputs.filter((input) => input !== module) };

@@ -1,5 +1,7 @@
 /** Makes the calls of a scenario on a new instance of a service, one after the other. */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import type { PlainParameter, PlainService } from "../../../decorators/plainService.ts";
 import { idsIn, printQuestion } from "../../../runtime/recording/index.ts";
 import { decodeValue, type Call, type Scenario } from "./scenarios.ts";
@@ -11,10 +13,22 @@ export interface Started {
 
 export interface Subject {
   readonly service: PlainService;
-  start(args: readonly unknown[], threads: number): Promise<Started>;
+  /** @param listener Receives each event, in the async context of the call that has caused it. */
+  start(args: readonly unknown[], threads: number, listener: (event: Emitted) => void): Promise<Started>;
 }
 
-export type Outcome = { readonly value: unknown } | { readonly error: string };
+/** The name of an event, and its arguments. */
+export type Emitted = readonly unknown[];
+
+type Result = { readonly value: unknown } | { readonly error: string };
+
+export interface Outcome {
+  readonly result: Result;
+  /** The events that the call has emitted before its reply. */
+  readonly events: readonly Emitted[];
+  /** Those that its timers and promises have emitted until the end of the run. */
+  readonly later: readonly Emitted[];
+}
 
 export interface Run {
   /** Of the first calls. There are fewer if one has hung, or if the time was up. */
@@ -38,7 +52,9 @@ export interface RunSettings {
 export async function runScenario(subject: Subject, scenario: Scenario, settings: RunSettings): Promise<Run> {
   const { threads, pause = 0, budget = Infinity, patience } = settings;
   const { service } = subject;
-  const started = await subject.start(withStandIns(scenario.args, service.parameters, scenario), threads);
+  const eventsOfCall = new AsyncLocalStorage<Emitted[]>();
+  const listener = (event: Emitted): void => void eventsOfCall.getStore()?.push(event);
+  const started = await subject.start(withStandIns(scenario.args, service.parameters, scenario), threads, listener);
   const outcomes: Outcome[] = [];
   const drawn = { first: new Map<unknown, unknown>(), repeated: new Map<unknown, unknown>() };
   let [spent, slowest] = [0, 0];
@@ -52,16 +68,21 @@ export async function runScenario(subject: Subject, scenario: Scenario, settings
       scenario,
     );
     const begun = performance.now();
-    const outcome = await within(patience, outcomeOf(started, call.method, args));
-    if (outcome === undefined) {
+    const emitted: Emitted[] = [];
+    const result = await within(patience, eventsOfCall.run(emitted, resultOf, started, call.method, args));
+    if (result === undefined) {
       // Stopping waits for the call too.
       started.stop().catch(() => undefined);
       return { outcomes, hung: call, slowest };
     }
     const duration = performance.now() - begun;
     [spent, slowest] = [spent + duration, Math.max(slowest, duration)];
-    outcomes.push(outcome);
-    const actual = "value" in outcome ? idsIn(outcome.value) : [];
+    const events = emitted.splice(0);
+    const { kind } = service.methods[call.method]?.route ?? {};
+    // The events of different keys have no order.
+    const hasOneKey = kind === "key" || kind === "any";
+    outcomes.push(hasOneKey ? { result, events, later: emitted } : { result, events: sorted(events), later: [] });
+    const actual = "value" in result ? idsIn(result.value) : [];
     for (const [index, id] of call.ids.entries()) if (!ids.has(id)) ids.set(id, actual[index] ?? id);
   }
   await within(
@@ -71,7 +92,12 @@ export async function runScenario(subject: Subject, scenario: Scenario, settings
   return { outcomes, hung: undefined, slowest };
 }
 
-async function outcomeOf({ methods }: Started, method: string, args: readonly unknown[]): Promise<Outcome> {
+function sorted(events: readonly Emitted[]): readonly Emitted[] {
+  const texts = events.map((event) => ({ event, text: inspect(event, { depth: null }) }));
+  return texts.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ event }) => event);
+}
+
+async function resultOf({ methods }: Started, method: string, args: readonly unknown[]): Promise<Result> {
   try {
     return { value: await methods[method]?.(...args) };
   } catch (error) {

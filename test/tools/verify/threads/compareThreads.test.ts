@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { serialize } from "node:v8";
 import type { PlainMethod, PlainService } from "../../../../decorators/plainService.ts";
 import { partitionOf } from "../../../../runtime/index.ts";
@@ -7,6 +8,8 @@ import { compareThreads } from "../../../../tools/verify/threads/compareThreads.
 
 type Methods = { readonly [method: string]: (key: string) => unknown };
 
+type Emit = (event: readonly unknown[]) => void;
+
 const KEYED: PlainMethod = {
   parameters: [{ name: "key", schema: { kind: "string" } }],
   route: { kind: "key", key: { path: ["key"] } },
@@ -14,8 +17,16 @@ const KEYED: PlainMethod = {
 const CREATES: PlainMethod = { parameters: [], route: { kind: "any" } };
 
 /** Stands in for the threads with one object for each. A method named `create` draws a key of its own thread. */
-function compare(create: (owns: (key: string) => boolean) => Methods, recordings: readonly ServiceRecording[] = []) {
-  const names = Object.keys(create(() => true));
+function compare(
+  create: (owns: (key: string) => boolean, emit: Emit) => Methods,
+  recordings: readonly ServiceRecording[] = [],
+) {
+  const names = Object.keys(
+    create(
+      () => true,
+      () => undefined,
+    ),
+  );
   const service: PlainService = {
     ...{
       role: undefined,
@@ -30,9 +41,9 @@ function compare(create: (owns: (key: string) => boolean) => Methods, recordings
     ...(names.includes("create") && { drawsKeys: true }),
     methods: Object.fromEntries(names.map((name) => [name, name === "create" ? CREATES : KEYED])),
   };
-  const start = (_: unknown, threads: number) => {
+  const start = (_: unknown, threads: number, emit: Emit) => {
     const instances = Array.from({ length: threads }, (_, index) =>
-      create((key) => partitionOf(key, threads) === index),
+      create((key) => partitionOf(key, threads) === index, emit),
     );
     let turn = 0;
     const call = (name: string) => (key?: unknown) =>
@@ -41,7 +52,7 @@ function compare(create: (owns: (key: string) => boolean) => Methods, recordings
       );
     return Promise.resolve({
       methods: Object.fromEntries(names.map((name) => [name, call(name)])),
-      stop: () => Promise.resolve(),
+      stop: () => (recordings.length === 0 ? Promise.resolve() : nextTurn().then(() => nextTurn())),
     });
   };
   return compareThreads({ service, start }, { recordings, generates: recordings.length === 0 });
@@ -84,6 +95,41 @@ it("ignores a value that is the same in the first runs on one thread only by cha
     return { flip: () => drawn };
   });
   expect(report).toMatchObject({ difference: undefined, failure: undefined, generated: 6 });
+});
+
+describe("an event", () => {
+  const recordings = [recordingOf(["take", ["queue-a"]], ["take", ["queue-a"]])];
+
+  it.each([
+    ["at once", (send: () => void) => send(), "emits"],
+    ["after the reply", (send: () => void) => void setImmediate(send), "later emits"],
+  ])("that is emitted %s reveals shared state", async (_, schedule, verb) => {
+    const { difference } = await compare((_owns, emit) => {
+      let count = 0;
+      return { take: () => schedule(() => emit(["taken", { at: performance.now(), ticket: ++count }])) };
+    }, recordings);
+    expect([difference?.onOne, difference?.onTwo]).toEqual([
+      expect.stringMatching(new RegExp(`^${verb} .*'taken'.*ticket: 2`)),
+      expect.stringMatching(new RegExp(`^${verb} .*'taken'.*ticket: 1`)),
+    ]);
+  });
+
+  it("that only one thread emits is a difference", async () => {
+    const { difference } = await compare((_owns, emit) => {
+      let count = 0;
+      return { take: () => (++count === 2 ? emit(["full"]) : undefined) };
+    }, recordings);
+    expect([difference?.onOne, difference?.onTwo]).toEqual(["emits [ 'full' ]", "emits nothing"]);
+  });
+
+  it("has no order among those of other keys", async () => {
+    const report = await compare((owns, emit) => {
+      // On two threads, the events of one key overtake those of the other.
+      const isSlow = !owns("queue-a");
+      return { take: (key) => void setImmediate(() => (isSlow ? setImmediate(emit, [key]) : emit([key]))) };
+    }, recordings);
+    expect(report).toMatchObject({ difference: undefined, failure: undefined, recorded: 2 });
+  });
 });
 
 describe("a drawn key", () => {

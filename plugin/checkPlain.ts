@@ -6,12 +6,16 @@ import { withoutServices } from "./frontend/project/withoutServices.ts";
 import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 
+/** Derives a project without the other services. */
+export function withOnly(open: OpenProject, service: string): OpenProject {
+  const others = roleDeclarations(open.sources).filter(({ isService, name }) => isService && name !== service);
+  return withoutServices(open, others);
+}
+
 /** Returns undefined unless the service is proved. */
 export function checkPlain(open: OpenProject, name: string): CompileResult | undefined {
-  const roles = roleDeclarations(open.sources);
-  const service = roles.find((role) => role.name === name);
-  const others = roles.filter((role) => role.isService && role !== service);
-  const alone = withoutServices(open, others);
+  const service = roleDeclarations(open.sources).find((role) => role.name === name);
+  const alone = withOnly(open, name);
   if (service === undefined || verdictOf(alone, service).kind !== "proved") return undefined;
   const result = compileForThreads(alone, { emit: false });
   return { ...result, diagnostics: [...result.diagnostics, ...checkPackageSettings(alone)] };

@@ -38,7 +38,13 @@ export { isolationOffers } from "./frontend/offerIsolation.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
 export { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
-export { compilerOptionsIn, hasRoles, openProject } from "./frontend/project/openProject.ts";
+export {
+  compilerOptionsIn,
+  hasRoles,
+  openForNode,
+  openProject,
+  rootOfDiagnostics,
+} from "./frontend/project/openProject.ts";
 export { isOfLanguage } from "./fixes/checkFix.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";
@@ -62,7 +68,7 @@ export { importOf } from "./frontend/inPlace/compiledPure.ts";
 export { configurationOf, locateApplication, openApplication } from "./frontend/inPlace/application.ts";
 export { type CompileResult, emptyResult } from "./compileResult.ts";
 export { OUTPUT_FOLDER, outputIndex } from "./generateOutput.ts";
-export { checkPlain } from "./checkPlain.ts";
+export { checkPlain, withOnly } from "./checkPlain.ts";
 export { compile } from "./compile.ts";
 export { compileForThreads } from "./compileForThreads.ts";
 export { type ProvedService, provedAmong } from "./model/serviceVerdict.ts";

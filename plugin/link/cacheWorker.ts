@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } 
 import { basename, dirname, join, resolve } from "node:path";
 import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
 import { isProjectModule, isRivenFile } from "../loader/bindModule.ts";
+import { applicationAround, mayConfigure } from "./checkedApplication.ts";
 import { writeProgram, type LinkedProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
 import { lookupsOfFolder } from "./lookups.ts";
@@ -64,6 +65,28 @@ export async function cacheWorker(modules: WorkerModules, settings: CacheOptions
   } finally {
     rmSync(draft, { recursive: true, force: true });
   }
+}
+
+/**
+ * Keeps the previous program if only the application has been edited, and returns whether it has.
+ *
+ * @param cache The folder of that program.
+ * @param checkApplication Runs only if the edit may have added a setting.
+ */
+export async function keepWorker(
+  cache: string,
+  folder: string,
+  checkApplication: () => Promise<void>,
+): Promise<boolean> {
+  const begun = Date.now();
+  const previous = readManifest(cache);
+  if (previous === undefined || !isCurrent({ ...previous, configuration: {} })) return false;
+  if (mayConfigure(listChanges(previous, cache), new Set(Object.keys(previous.inputs)))) await checkApplication();
+  const { inputs: configuration } = recordInputs(applicationAround(folder), begun);
+  const draft = join(cache, `${MANIFEST_FILE}.${String(process.pid)}`);
+  writeFileSync(draft, JSON.stringify({ ...previous, configuration }));
+  renameSync(draft, join(cache, MANIFEST_FILE));
+  return true;
 }
 
 /**

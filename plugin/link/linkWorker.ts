@@ -1,4 +1,5 @@
 /** Compiles the program that worker threads run: the modules of the roles, their rewrite, and the runtime's entry. */
+import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { isRivenFile, withInlineMap } from "../loader/bindModule.ts";
@@ -6,6 +7,7 @@ import { isTypeScriptSource } from "../loader/findAheadModules.ts";
 import type { RewrittenModule } from "../loader/rewriteInPlace.ts";
 import { printWorkerEntry, type WorkerEntry } from "./entries.ts";
 import { isEsModule, link, type BundleOptions, type LinkedProgram } from "./link.ts";
+import { PLAIN_RUNTIME } from "./plainRuntime.ts";
 import { rewritePredictors } from "./rewritePredictors.ts";
 
 export interface WorkerModules extends WorkerEntry {
@@ -19,15 +21,22 @@ export async function linkWorker(
 ): Promise<LinkedProgram> {
   const { roles, sources } = modules;
   const entry = printWorkerEntry(modules);
-  const bundle = (replaced: ReadonlyMap<string, string>): Promise<LinkedProgram> =>
-    link({
+  const sharesRuntime =
+    modules.plain !== undefined && options.standaloneRoot === undefined && existsSync(PLAIN_RUNTIME.file);
+  const bundle = async (replaced: ReadonlyMap<string, string>): Promise<LinkedProgram> => {
+    const whole: BundleOptions = {
       ...options,
       entry,
       rewrite: (path, text) => replaced.get(path) ?? text,
       tsconfig: undefined,
       withRiven: true,
       binding: modules.plain === undefined ? "host" : "records",
-    });
+    };
+    const small = sharesRuntime ? await link({ ...whole, prelinked: PLAIN_RUNTIME }) : undefined;
+    // An import of `riven/runtime` would give the thread a second copy of Riven.
+    const hasOneRiven = small?.inputs.every((path) => path === PLAIN_RUNTIME.file || !isRivenFile(path)) === true;
+    return hasOneRiven ? small : link(whole);
+  };
   const folder = dirname(roles[0] ?? "");
   const external = options.standaloneRoot === undefined ? undefined : (options.external ?? []);
   const predictors = rewritePredictors(sources ?? folder, { external });

@@ -16,6 +16,14 @@ export function findSources(folder: string): readonly string[] {
   });
 }
 
+/** A parser would take ten times as long. A match in a comment only makes a check read one more module. */
+const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)/g;
+
+/** Lists what the text of a module may import. */
+export function specifiersIn(text: string): readonly string[] {
+  return Array.from(text.matchAll(IMPORT), ([, specifier = ""]) => specifier);
+}
+
 /** Lists the generated folders below a folder, and their compiled forms. */
 export function findOutputFolders(folder: string): readonly string[] {
   return entriesOf(folder)

@@ -1,17 +1,28 @@
 /** Does the work of `riven build` for a service that starts from its sources, and reports to standard error. */
 import { dirname, join, relative } from "node:path";
-import { coloursFor, isError, renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
+import {
+  coloursFor,
+  type Diagnostic,
+  isError,
+  renderDiagnostics,
+  sourceFiles,
+} from "../../plugin/diagnostics/index.ts";
 import {
   checkPackageSettings,
   checkPlain,
+  openForNode,
   openProject,
+  type OpenProject,
+  rootOfDiagnostics,
   OUTPUT_FOLDER,
   printPlainModule,
   provedAmong,
   relativePath,
+  withOnly,
   writeEmitted,
 } from "../../plugin/internal.ts";
 import type { ProofOfService } from "../../plugin/link/cacheWorker.ts";
+import { applicationAround } from "../../plugin/link/checkedApplication.ts";
 import { compileCached } from "../build/compilation.ts";
 import { verifyOutput } from "../build/verifyOutput.ts";
 import { explainWriteErrors } from "./folder.ts";
@@ -29,8 +40,11 @@ export interface ProvedModules extends Pick<ProofOfService, "inputs"> {
  * @throws Error with the diagnostics, if one of them is an error.
  */
 export function proveService(module: string, name: string): ProvedModules | undefined {
-  const opened = openProject(dirname(module));
-  const result = opened.diagnostics === undefined ? checkPlain(opened.project, name) : undefined;
+  const result = checkProject(
+    dirname(module),
+    (project) => checkPlain(project, name),
+    (checked) => checked?.diagnostics.some(isError) === false,
+  );
   const proved = provedAmong(result?.services).find((service) => service.name === name);
   if (result === undefined || proved === undefined) return undefined;
   const rendered = renderDiagnostics(result.diagnostics, sourceFiles(result.root, process.cwd()));
@@ -39,10 +53,26 @@ export function proveService(module: string, name: string): ProvedModules | unde
   if (result.diagnostics.length > 0) process.stderr.write(`${rendered}\n\n`);
   const { plain, inputs, searched } = proved;
   return {
-    inputs: [...inputs, ...searched],
+    // Any module could become one of those that the proof has searched.
+    inputs: [...inputs, ...searched, ...(searched.length > 0 ? applicationAround(dirname(module)) : [])],
     module: printPlainModule(plain, "module", name),
     commonjs: printPlainModule(plain, "commonjs", name),
   };
+}
+
+/** Checks a folder first without the browser's types. Only a pass counts there, so an error is that of `riven check`. */
+function checkProject<T>(
+  folder: string,
+  check: (project: OpenProject) => T,
+  passes: (result: T) => boolean,
+): T | undefined {
+  const forNode = openForNode(folder);
+  if (forNode !== undefined) {
+    const result = check(forNode);
+    if (passes(result)) return result;
+  }
+  const opened = openProject(folder);
+  return opened.diagnostics === undefined ? check(opened.project) : undefined;
 }
 
 /** @throws Error with the diagnostics, if one of them is an error. */
@@ -63,12 +93,13 @@ export function buildService(module: string): void {
 /**
  * Repeats the one check of a build that depends on the application's modules.
  *
+ * @param service Leaves out the other services, as its proof has done.
  * @throws Error with the diagnostics.
  */
-export function requireSharedSettings(folder: string): void {
-  const opened = openProject(folder);
-  if (opened.diagnostics !== undefined) return;
-  const diagnostics = checkPackageSettings(opened.project);
+export function requireSharedSettings(folder: string, service?: string): void {
+  const check = (project: OpenProject): readonly Diagnostic[] =>
+    checkPackageSettings(service === undefined ? project : withOnly(project, service));
+  const diagnostics = checkProject(folder, check, (found) => found.length === 0) ?? [];
   if (diagnostics.length > 0)
-    throw new Error(renderDiagnostics(diagnostics, sourceFiles(opened.project.root, process.cwd())));
+    throw new Error(renderDiagnostics(diagnostics, sourceFiles(rootOfDiagnostics(folder), process.cwd())));
 }

@@ -6,9 +6,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { dirname, join, relative } from "node:path";
-import { findUp, readManifest, withAncestors } from "../../decorators/manifest.ts";
-import { cacheWorker, isBuilt } from "../../plugin/link/cacheWorker.ts";
-import { findSources, OUTPUT_FOLDER } from "../../plugin/loader/findSources.ts";
+import { readManifest, withAncestors } from "../../decorators/manifest.ts";
+import { cacheWorker, isBuilt, keepWorker } from "../../plugin/link/cacheWorker.ts";
+import { applicationAround, isChecked } from "../../plugin/link/checkedApplication.ts";
+import { OUTPUT_FOLDER } from "../../plugin/loader/findSources.ts";
 import {
   describeMissingBuild,
   findGenerated,
@@ -32,10 +33,12 @@ async function prepare(job: ProgramJob): Promise<void> {
     await linkBuild(job, "any");
     return;
   }
-  const built = findGenerated(dirname(first), "service", first);
-  if (built !== undefined && isBuilt(first, dirname(built), dirname(job.outfile)) && (await linkBuild(job, "same")))
-    return;
   tuneV8ForShortRuns();
+  const [folder, cache] = [dirname(first), dirname(job.outfile)];
+  const proved = existsSync(join(cache, PROVED_MODULES.module)) ? job.name : undefined;
+  if (await keepWorker(cache, folder, () => requireSharedSettings(folder, proved))) return;
+  const built = findGenerated(folder, "service", first);
+  if (built !== undefined && isBuilt(first, dirname(built), cache) && (await linkBuild(job, "same"))) return;
   if (await proveAndLink(job)) return;
   process.stderr.write(`Building and verifying ${relative("", first)}. That is needed once after each edit.\n`);
   (await import("./buildService.ts")).buildService(first);
@@ -59,7 +62,7 @@ function linkBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<bool
   const folder = isTypeScript(first) ? dirname(generated === undefined ? first : dirname(generated)) : sources;
   const checkApplication = async (): Promise<readonly string[]> => {
     if (folder === undefined) return [];
-    if (build !== "new") (await import("./buildService.ts")).requireSharedSettings(folder);
+    if (build !== "new") await requireSharedSettings(folder);
     return applicationAround(folder);
   };
   const plain = wanted === "service" && generated !== undefined ? { module: generated, name } : undefined;
@@ -94,10 +97,11 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
   });
 }
 
-function listsAsPlain(module: string, service: string): boolean {
-  return readManifest(join(dirname(module), OUTPUT_FOLDER))?.plain?.includes(service) === true;
+/** Loads the compiler only if no build has checked the application as it is now. */
+async function requireSharedSettings(folder: string, service?: string): Promise<void> {
+  if (!isChecked(folder)) (await import("./buildService.ts")).requireSharedSettings(folder, service);
 }
 
-function applicationAround(folder: string): readonly string[] {
-  return findSources(dirname(findUp("package.json", folder) ?? join(folder, "package.json")));
+function listsAsPlain(module: string, service: string): boolean {
+  return readManifest(join(dirname(module), OUTPUT_FOLDER))?.plain?.includes(service) === true;
 }

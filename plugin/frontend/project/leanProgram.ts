@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isReference } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
@@ -13,9 +14,17 @@ import { modulesReached } from "./modulesReached.ts";
 const HOST_LIBRARY = /^lib\.(dom|webworker|scripthost)\./;
 
 export function withoutHostTypes(options: CompilerOptions): CompilerOptions {
+  return { ...withoutBrowserTypes(options), types: [] };
+}
+
+export function hasBrowserTypes({ lib }: CompilerOptions): boolean {
+  return lib?.some((name) => HOST_LIBRARY.test(name)) ?? true;
+}
+
+export function withoutBrowserTypes(options: CompilerOptions): CompilerOptions {
   // The default library of a target, such as `lib.es2022.full.d.ts`, adds the browser's types to those of the language.
   const libraries = options.lib ?? [ts.getDefaultLibFileName(options).replace(".full.", ".")];
-  return { ...options, types: [], lib: libraries.filter((name) => !HOST_LIBRARY.test(name)) };
+  return { ...options, lib: libraries.filter((name) => !HOST_LIBRARY.test(name)) };
 }
 
 /**
@@ -35,6 +44,31 @@ export function isSelfContained(open: OpenProject): boolean {
   if (!files.every(isChecked) || files.some((file) => hasUnknownName(file, checker))) return false;
   return files.every((file) => program.getSemanticDiagnostics(file).length === 0);
 }
+
+/** Tests whether a project or one of its packages uses a name that nothing declares, which would stand for `any`. */
+export function lacksDeclaration({ program, checker }: OpenProject): boolean {
+  return program
+    .getSourceFiles()
+    .filter((file) => !isOfStandardLibrary(file))
+    .some((file) =>
+      file.isDeclarationFile ? hasUnknownType(file, checker) : !isChecked(file) || hasUnknownName(file, checker),
+    );
+}
+
+function hasUnknownType(node: ts.Node, checker: ts.TypeChecker): boolean {
+  if (ts.isIdentifier(node)) {
+    const whole = ts.findAncestor(
+      node.parent,
+      (outer) => !ts.isQualifiedName(outer) && !ts.isPropertyAccessExpression(outer),
+    );
+    const namesType = whole !== undefined && NAMING_TYPES.has(whole.kind) && isReference(node);
+    return namesType && checker.resolveName(node.text, node, ts.SymbolFlags.All, false) === undefined;
+  }
+  return ts.forEachChild(node, (child) => hasUnknownType(child, checker)) === true;
+}
+
+const { TypeReference, TypeQuery, ExpressionWithTypeArguments } = ts.SyntaxKind;
+const NAMING_TYPES = new Set([TypeReference, TypeQuery, ExpressionWithTypeArguments]);
 
 /** TypeScript reports no error in a declaration file or in JavaScript, and takes an unknown type there for `any`. */
 function isChecked({ isDeclarationFile, fileName }: ts.SourceFile): boolean {

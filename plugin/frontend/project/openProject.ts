@@ -23,7 +23,13 @@ import {
 import { spanOfOffsets, startOfFile } from "../syntax/source/spanOf.ts";
 import type { OpenProject } from "./project.ts";
 import { Workspace } from "./workspace.ts";
-import { isSelfContained, withoutHostTypes } from "./leanProgram.ts";
+import {
+  hasBrowserTypes,
+  isSelfContained,
+  lacksDeclaration,
+  withoutBrowserTypes,
+  withoutHostTypes,
+} from "./leanProgram.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 
@@ -60,6 +66,20 @@ export function openProject(folder: string): OpenResult {
   const lean = load(absolute, { ...located, options: withoutHostTypes(located.options) });
   const project = isSelfContained(lean) ? lean : load(absolute, located);
   return refuseWithoutRole(project, folder);
+}
+
+/**
+ * Opens a protocol as if its `lib` had no browser, whose types take a third of the time and describe nothing that a thread
+ * has. Returns undefined if that changes nothing, or if some code names one of them.
+ */
+export function openForNode(folder: string): OpenProject | undefined {
+  const absolute = resolve(folder);
+  const located = locateProtocol(absolute, folder);
+  if ("diagnostics" in located || !hasBrowserTypes(located.options)) return undefined;
+  const lean = load(absolute, { ...located, options: withoutHostTypes(located.options) });
+  if (isSelfContained(lean)) return lean;
+  const project = load(absolute, { ...located, options: withoutBrowserTypes(located.options) });
+  return lacksDeclaration(project) ? undefined : project;
 }
 
 /** @param name The name of the folder in diagnostics. */

@@ -169,8 +169,10 @@ function parseDeclarations(
   const key = `${String(typeof how === "object" ? how.languageVersion : how)} ${path}`;
   const known = declarations.get(key);
   if (known?.text === text) return known;
+  // These files are not checked, so even a comment with `{@link}` means nothing. Node's types have thousands.
+  const options = typeof how === "object" ? how : { languageVersion: how };
   // The binder sets parent pointers later. Only the project's own sources are inspected before binding.
-  const file = parse(path, text, how, false);
+  const file = parse(path, text, { ...options, jsDocParsingMode: ts.JSDocParsingMode.ParseNone }, false);
   declarations.set(key, file);
   return file;
 }

@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { packageNamedBy } from "../inPlace/foreignNames.ts";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
-import { findSources } from "../../loader/findSources.ts";
+import { findSources, specifiersIn } from "../../loader/findSources.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
@@ -12,9 +12,6 @@ import { hostLike } from "../config/programLike.ts";
 import { isTestFile } from "../inPlace/checkCallers.ts";
 import type { OpenProject } from "../project/project.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
-
-/** A parser would take ten times as long. A match in a comment only makes the check read one more module. */
-const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)/g;
 
 export function textOf({ unsaved, program }: OpenProject, path: string): string {
   return unsaved?.get(path) ?? program.getSourceFile(path)?.text ?? ts.sys.readFile(path) ?? "";
@@ -33,7 +30,7 @@ export function importersOf(open: OpenProject, modules: readonly string[]): read
   const sources = paths.filter((path) => !path.endsWith("js") || !paths.includes(path.replace(/js$/, "ts")));
   const importers = new Map<string, string[]>();
   for (const path of sources)
-    for (const [, specifier = ""] of textOf(open, path).matchAll(IMPORT)) {
+    for (const specifier of specifiersIn(textOf(open, path))) {
       const isRelative = specifier.startsWith(".");
       const target = isRelative ? posix.join(path, "..", specifier) : resolve(specifier, path)?.resolvedFileName;
       if (target !== undefined) cached(importers, stemOf(target), () => []).push(path);

@@ -16,6 +16,7 @@ import {
   writeEmitted,
 } from "../../../plugin/internal.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
+import { recordChecked } from "../../../plugin/link/checkedApplication.ts";
 import type { RivenCommand } from "../command.ts";
 import { compilerProgress, type Context } from "../context.ts";
 import { existingFolder, displayPath, explainWriteErrors } from "../folder.ts";
@@ -63,7 +64,11 @@ async function build(folder: string, options: BuildOptions, context: Context): P
     const { watchAndBuild } = await import("../watch/watchAndBuild.ts");
     return watchAndBuild(path, write, context);
   }
-  return write(compileCached(path, compilerProgress(context)).built());
+  const begun = Date.now();
+  const compiled = compileCached(path, compilerProgress(context)).built();
+  // The compiler emits nothing for an application that configures a package of its threads.
+  if (compiled.files.length > 0 && options.check !== true) recordChecked(path, begun);
+  return write(compiled);
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {

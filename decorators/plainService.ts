@@ -51,12 +51,14 @@ export interface PlainMethod {
   /** Their names are distinct, but need not be the author's. None is a rest parameter. */
   readonly parameters: readonly PlainParameter[];
   readonly route: PlainRoute;
-  /**
-   * - `instances`: the type of the result mentions an immutable class.
-   * - `state`: the result is a mutable object of the state itself. Its copy is frozen, because a write to it would be lost.
-   */
-  readonly result?: "instances" | "state";
+  /** The result may hold instances of {@link PlainService.classes}. */
+  readonly result?: "instances";
+  /** The parts of the result that may stay in the state. Their copies are frozen, because a write to them would be lost. */
+  readonly state?: StateParts;
 }
+
+/** `true` is a whole value. A list has the parts within some properties, where `null` stands for every property and element. */
+export type StateParts = true | readonly (readonly [property: string | null, parts: StateParts])[];
 
 export type PlainRoute =
   /** The method uses one key, which the arguments determine. */

@@ -6,12 +6,11 @@
  *     await game.lobby();                     // each partition gets the call, and the first replies
  */
 import { isMap, isSet } from "node:util/types";
-import type { PlainMethod, PlainParameter, PlainService } from "../../decorators/plainService.ts";
+import type { PlainMethod, PlainParameter, PlainService, StateParts } from "../../decorators/plainService.ts";
 import type { Definitions } from "../../decorators/schema.ts";
 import { NotSent } from "../client/notSent.ts";
 import { createValidator } from "../schema/findMismatch.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
-import { partsOf } from "../state/constants/digests.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
 import type { Packing, Wrapped } from "../system/packing.ts";
@@ -93,7 +92,7 @@ export function plainCall(
   withoutDeadline: ServiceCall,
 ): ServiceCall {
   const method = service.methods[name] as PlainMethod;
-  const { parameters, route, result } = method;
+  const { parameters, route, result, state } = method;
   const leading = leadingOf(service, method);
   const keys = spansKeys(method) ? keyOfEach(context.partitions) : undefined;
   const send = (values: readonly unknown[], given: readonly unknown[]): Promise<unknown> => {
@@ -111,8 +110,12 @@ export function plainCall(
     return reply.then((value) => ends.then(() => value));
   };
   const sendAll = sendingHandles(name, parameters, context, send, keys?.length);
-  if (result === undefined) return sendAll;
-  const receive = result === "state" ? freezeDeeply : (value: unknown) => context.packing.unwrap(value as Wrapped);
+  if (result === undefined && state === undefined) return sendAll;
+  const receive = (reply: unknown): unknown => {
+    const value = result === undefined ? reply : context.packing.unwrap(reply as Wrapped);
+    if (state !== undefined) freezeParts(value, state);
+    return value;
+  };
   return (...values) => sendAll(...values).then(receive);
 }
 
@@ -125,17 +128,30 @@ function keyOfEach(partitions: number): readonly string[] {
   });
 }
 
-function freezeDeeply(root: unknown): unknown {
-  const values = new Set([root]);
+function freezeParts(value: unknown, parts: StateParts): void {
+  if (!hasIdentity(value) || ArrayBuffer.isView(value)) return;
+  if (parts === true) return freezeDeeply(value);
+  for (const [name, inner] of parts)
+    for (const part of name === null ? partsOf(value) : [Object.getOwnPropertyDescriptor(value, name)?.value])
+      freezeParts(part, inner);
+}
+
+function partsOf(value: object): readonly unknown[] {
+  if (isMap(value)) return [...value.keys(), ...value.values()];
+  return isSet(value) ? [...value] : Object.values(value);
+}
+
+function freezeDeeply(root: object): void {
+  const values = [root];
   for (const value of values) {
-    if (!hasIdentity(value) || ArrayBuffer.isView(value)) continue;
-    for (const [, part] of partsOf(value)) if (hasIdentity(part)) values.add(part);
+    // A copy has no frozen object but those that have been visited.
+    if (ArrayBuffer.isView(value) || !Object.isExtensible(value)) continue;
+    for (const part of partsOf(value)) if (hasIdentity(part)) values.push(part);
     // Freezing does not cover the entries of a collection.
     if (isMap(value) || isSet(value))
       for (const name of WRITING_METHODS) if (name in value) Object.defineProperty(value, name, { value: refuseWrite });
     Object.freeze(value);
   }
-  return root;
 }
 
 const WRITING_METHODS = ["add", "set", "delete", "clear", "getOrInsert", "getOrInsertComputed"];

@@ -2,13 +2,16 @@
 import { ts } from "ts-morph";
 import { distinctBy } from "../../model/lists.ts";
 import { isAccess } from "../desugar/nodes.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isErrorType } from "../syntax/plainData.ts";
-import { isCallableType, isScalar } from "../types/typeKinds.ts";
+import { isCallableType, isScalar, membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
-import { encloses } from "./keys/uses.ts";
+import { encloses, takesAtMost, UseSearch } from "./keys/uses.ts";
+import { accessedName } from "./pointsTo/evaluate.ts";
 import { isReceived, type AbstractObject } from "./pointsTo/heap.ts";
 import { ANY_PACKAGE } from "./pointsTo/operations.ts";
 import type { Refusals } from "./refusals.ts";
+import { initializerOf } from "./serviceClass.ts";
 import type { Unread } from "./sharedState.ts";
 import type { ServiceSignatures } from "./signatures.ts";
 import type { TopLevels } from "./topLevel.ts";
@@ -65,6 +68,35 @@ export function checkPromise(facts: ServiceFacts, unread: readonly Unread[], ref
   return names;
 }
 
+/** Tests for a comparison that a copy does not affect, although the analysis finds received objects in it. */
+function comparesOwnValues(facts: ServiceFacts, node: ts.Node): boolean {
+  const { checker } = facts.service.open;
+  // A promise stands for its value in the analysis, but is itself never copied.
+  const isPromise = (operand: ts.Node): boolean =>
+    membersOf(checker.getTypeAtLocation(operand).getNonNullableType()).every(
+      ({ symbol }: Partial<ts.Type>) => symbol?.name === "Promise" && symbol.declarations?.some(isOfStandardLibrary),
+    );
+  if (ts.isBinaryExpression(node)) return isPromise(node.left) && isPromise(node.right);
+  // In `list.indexOf(found)` after `found = list.find(…)`, the first match is the element itself, in a list of copies too.
+  const search = new UseSearch(facts);
+  const constantOf = (name: ts.Node | undefined): ts.Node | undefined => {
+    const declaration = name && search.declarationOf(name);
+    return declaration && ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const ? declaration : undefined;
+  };
+  const listOf = (call: ts.Node | undefined, method: string): ts.Node | undefined =>
+    call && ts.isCallExpression(call) && isAccess(call.expression) && accessedName(call.expression) === method
+      ? constantOf(call.expression.expression)
+      : undefined;
+  const [list, found] = [
+    listOf(node, "indexOf"),
+    ts.isCallExpression(node) ? constantOf(node.arguments[0]) : undefined,
+  ];
+  const finding = found && initializerOf(found);
+  if (list === undefined || finding === undefined || listOf(finding, "find") !== list) return false;
+  // With the index, the callback could choose the second occurrence of one object.
+  return ts.isCallExpression(finding) && takesAtMost(finding.arguments[0], 1);
+}
+
 export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures, refusals: Refusals): void {
   const { open, classes, role, isWhole } = facts.service;
   const { checker } = open;
@@ -94,7 +126,7 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
         help: "test a property instead.",
       });
   for (const { node, objects } of facts.effects("compare", "construct", "call", "pure"))
-    if ([...objects].some(isReceived))
+    if ([...objects].some(isReceived) && !comparesOwnValues(facts, node))
       refusals.report(node, "RVN179", "this compares a received object by identity", node, {
         label: "an argument or a reply is a new copy each time",
         help: "compare a property that identifies the object, such as its id, and use that as the key of a Map or a Set.",

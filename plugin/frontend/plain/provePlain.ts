@@ -11,15 +11,16 @@ import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
-import { findUnreachableCatches } from "./catches.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
+import { findAwaitedVoidCalls, findUnreachableCatches } from "./handleCalls.ts";
 import { MethodRoutes } from "./keys/routes.ts";
 import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
 import { Refusals } from "./refusals.ts";
-import { readServiceClass, type ServiceClass } from "./serviceClass.ts";
+import { returnedState } from "./returnedState.ts";
+import { readServiceClass, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
 import { changedFields, checkModules, reportChangedFields } from "./sharedState.ts";
 import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
@@ -32,38 +33,44 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const refusals = new Refusals(open.root);
   const signatures = new ServiceSignatures(service, refusals);
   const parameters = readParameters(service, signatures);
+  const { hostedBecause } = service;
+  if (hostedBecause !== undefined && !reachesApplication(service, parameters))
+    return { kind: "ineligible", reason: hostedBecause, errors: [] };
   const ofProject = new ServiceFacts(service, parameters);
   // The other modules of too large a project count as packages, which only `isolated` allows.
   const facts = ofProject.isComplete
     ? ofProject
     : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
-  const reason = "it reaches too much code";
+  const reason = hostedBecause ?? "it reaches too much code";
   if (!facts.isComplete) return { kind: "ineligible", reason, errors: [] };
+  const catches = findUnreachableCatches(facts);
+  // The abstract interpreter checks whatever this proof does not accept.
+  const ifHosted = [...catches, ...findAwaitedVoidCalls(facts)];
+  if (hostedBecause !== undefined) return { kind: "ineligible", reason, errors: ifHosted };
 
   const topLevels = new TopLevels(facts, signatures, refusals);
   if (facts !== ofProject && !service.options.has("isolated")) {
     checkPromise(facts, foreignUses(facts, topLevels), refusals);
     const { diagnostics } = refusals;
     return diagnostics.length > 0
-      ? { kind: "refused", reason, diagnostics, errors: [] }
-      : { kind: "ineligible", reason, errors: [] };
+      ? { kind: "refused", reason, diagnostics, errors: ifHosted }
+      : { kind: "ineligible", reason, errors: ifHosted };
   }
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [
     ...findOutParameters(facts, parameters),
-    ...findUnreachableCatches(facts),
     ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic),
   ];
   const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({
     kind: "refused",
     reason: diagnostics[0]?.message ?? "",
     diagnostics,
-    errors,
+    errors: [...errors, ...ifHosted],
   });
   const foreign = foreignUses(facts, topLevels);
   const ports = portsOf(facts);
   if (ports === undefined || foreign.some(({ what }) => what === "`riven`"))
-    return { kind: "ineligible", reason: "it uses a feature of roles", errors };
+    return { kind: "ineligible", reason: "it uses a feature of roles", errors: [...errors, ...ifHosted] };
 
   const { isWhole } = service;
   const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
@@ -126,7 +133,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     inputs: service.imported.map(({ fileName }) => fileName).sort(),
     searched: listSearched(facts, topLevels),
     promised,
-    errors,
+    errors: [...errors, ...catches],
   };
 }
 
@@ -141,6 +148,12 @@ function readParameters(
     ofConstructor: signatures.parametersOf(checker.getTypeOfSymbol(symbol).getConstructSignatures()[0]),
     ofMethods: new Map([...methods.keys()].map((name) => [name, signatures.parametersOf(signatureOf(name))])),
   };
+}
+
+/** Tests for a service that may have handles or listeners. */
+function reachesApplication({ foreignBase }: ServiceClass, { ofConstructor, ofMethods }: ServiceParameters): boolean {
+  const all = [ofConstructor, ...ofMethods.values()].flat();
+  return foreignBase !== undefined || all.some(({ described }) => described.handle !== undefined);
 }
 
 function isEmitter(base: ts.Node, checker: ts.TypeChecker): boolean {
@@ -184,7 +197,7 @@ function describeMethods(
 ): PlainService["methods"] {
   const { open, node, methods } = facts.service;
   const { checker } = open;
-  const describe = ([name, code]: readonly [string, ts.FunctionLikeDeclaration]): readonly [string, PlainMethod] => {
+  const describe = ([name, code]: readonly [string, FunctionCode]): readonly [string, PlainMethod] => {
     const returned = memberType(node, name, checker)?.getCallSignatures()[0]?.getReturnType();
     const type = (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
     const holdsInstances = signatures.checkCopy(
@@ -193,15 +206,14 @@ function describeMethods(
       `the result of \`${name}\``,
       code.type ?? code.name ?? code,
     );
-    const { route = { kind: "any" }, returnsState = false } = routes?.methods.get(name) ?? {};
-    const ofData = returnsState && !isScalar(type) ? "state" : undefined;
-    const result = holdsInstances ? "instances" : ofData;
+    const state = isScalar(type) ? undefined : returnedState(facts, code);
     return [
       name,
       {
         parameters: (parameters.ofMethods.get(name) ?? []).map(({ described }) => described),
-        route,
-        ...(result && { result }),
+        route: routes?.methods.get(name) ?? { kind: "any" },
+        ...(holdsInstances && { result: "instances" }),
+        ...(state && { state }),
       },
     ];
   };

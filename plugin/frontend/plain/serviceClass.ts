@@ -33,6 +33,8 @@ export interface ServiceClass {
   readonly options: ReadonlyMap<string, ts.Node>;
   /** It has only `ahead`, and so is one instance. */
   readonly isWhole: boolean;
+  /** The feature for which only the abstract interpreter can check its keys. */
+  readonly hostedBecause: string | undefined;
   /** The modules of the project that each thread loads. */
   readonly modules: readonly ts.SourceFile[];
   /** Those, and the ones that are imported only for their types. */
@@ -63,7 +65,7 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   const exported = [...valueExports(node.getSourceFile(), open.checker)];
   const exportedAs = exported.find(([symbol]) => symbol.valueDeclaration === node)?.[1];
   const { files: modules } = evaluationOrder(open.program, [node.getSourceFile()]);
-  if (options.has("borrows")) return "it has `borrows`";
+  let hostedBecause = options.has("borrows") ? "it has `borrows`" : undefined;
   if (role.decorator.computed !== undefined) return "an option of `@Service` is not a literal";
   if (exportedAs === undefined || hasModifier(node, ts.SyntaxKind.AbstractKeyword) || role.name === SERVICE_CLIENT)
     return "its class cannot be started";
@@ -75,12 +77,12 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   const asked = new Set<string>();
   for (const member of lineage.classes.flatMap((owner) => [...owner.getMethods(), ...owner.getProperties()]))
     for (const { name, computed } of rivenDecorators(member)) {
-      if (name === "Durable") return `\`${member.getName()}\` is durable`;
       const isMethod = ts.isMethodDeclaration(member.compilerNode) && !member.isStatic();
       const isCallable =
         isMethod && !isNonPublic(member.compilerNode) && /^(?!then$)[\p{IDS}$_]/u.test(member.getName());
-      if (name !== "Ask" || computed !== undefined || !isCallable) return `\`${member.getName()}\` has \`@${name}\``;
-      asked.add(member.getName());
+      if (name === "Ask" && isCallable) asked.add(member.getName());
+      if (name !== "Ask" || computed !== undefined || !isCallable)
+        hostedBecause ??= `\`${member.getName()}\` ${name === "Durable" ? "is durable" : `has \`@${name}\``}`;
     }
   const methods = new Map<string, FunctionCode>();
   for (const [name, { compilerNode }] of instanceMethods(role.node)) {
@@ -89,7 +91,7 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
       return `\`${name}\` has no fixed list of parameters`;
     methods.set(name, compilerNode);
   }
-  if (methods.size === 0) return "it has no `@Ask` method";
+  if (methods.size === 0) return hostedBecause ?? "it has no `@Ask` method";
 
   const classes = lineage.classes.map(({ compilerNode }) => compilerNode);
   const members = new Map<string, ts.NamedDeclaration[]>();
@@ -103,9 +105,24 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   const foreignBase = lineage.foreignBase?.compilerNode;
   const isWhole = options.has("ahead") && options.size === 1;
   // Nothing restricts its uses of `this`, so it may have listeners of its own.
-  if (isWhole && foreignBase !== undefined) return "it has `ahead`, and a base class outside the project";
+  if (isWhole && foreignBase !== undefined)
+    return hostedBecause ?? "it has `ahead`, and a base class outside the project";
   const imported = importedBy(node.getSourceFile(), open.checker);
-  return { open, role, node, exportedAs, classes, foreignBase, members, methods, options, isWhole, modules, imported };
+  return {
+    open,
+    role,
+    node,
+    exportedAs,
+    classes,
+    foreignBase,
+    members,
+    methods,
+    options,
+    isWhole,
+    hostedBecause,
+    modules,
+    imported,
+  };
 }
 
 function importedBy(root: ts.SourceFile, checker: ts.TypeChecker): readonly ts.SourceFile[] {

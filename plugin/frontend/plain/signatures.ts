@@ -41,7 +41,7 @@ export class ServiceSignatures {
   readonly describer: TypeDescriber;
   /** The immutable classes that cross threads. */
   readonly classes = new Set<ts.ClassDeclaration>();
-  /** The immutable classes that only the objects in results and events show. In an argument, their instances are records. */
+  /** The classes that only the objects in results and events show. In an argument, their instances are records. */
   readonly sentClasses = new Set<ts.ClassDeclaration>();
   readonly #known: readonly ts.ClassDeclaration[];
 
@@ -130,14 +130,15 @@ export class ServiceSignatures {
     for (const node of new Set(objects.flatMap(classesOf))) {
       const needs = this.copying(typeOf(node));
       if (needs.blocker !== undefined) return needs;
+      // A class with methods has passed as immutable. One with only fields is data, whose copy may keep its prototype.
       const known = this.#known.find((other) => other === node);
-      if (known !== undefined && this.#isRestorable(known, false)) classes.add(known);
+      if (known !== undefined && this.#isRestorable(known, true)) classes.add(known);
       else record = typeOf(node);
     }
     // A value that keeps some prototypes must keep all.
     const blocker =
       record && classes.size > 0
-        ? `an instance of \`${checker.typeToString(record)}\` beside immutable ones`
+        ? `an instance of \`${checker.typeToString(record)}\`, which is not exported, beside instances of exported classes`
         : undefined;
     return { blocker, classes: [...classes] };
   }

@@ -12,7 +12,6 @@ import { ARGUMENT, reachableFrom } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
-import { returnsState } from "./returnedState.ts";
 import { Spanning } from "./spanning.ts";
 import { printKey, routeTermOf, TermSearch } from "./terms.ts";
 import { UseSearch, type Scope, type StateUse } from "./uses.ts";
@@ -26,14 +25,8 @@ interface Walked {
   readonly uses: readonly StateUse[];
 }
 
-export interface RoutedMethod {
-  readonly route: PlainRoute;
-  /** It certainly returns an entry, or a part of one. */
-  readonly returnsState: boolean;
-}
-
 export class MethodRoutes {
-  readonly methods = new Map<string, RoutedMethod>();
+  readonly methods = new Map<string, PlainRoute>();
   drawsKeys = false;
   readonly #terms: TermSearch;
   readonly #spanning: Spanning;
@@ -57,13 +50,8 @@ export class MethodRoutes {
     this.#terms.uses.push(...[...methods, ...timers].flatMap(({ uses }) => uses));
     // A second key is the most telling cause, and each field gets one diagnostic.
     const usesKey = ({ uses }: Walked): number => Number(uses.some(({ kind }) => kind === "key"));
-    for (const method of methods.toSorted((a, b) => usesKey(b) - usesKey(a))) {
-      const { name, code, scope, uses } = method;
-      this.methods.set(name, {
-        route: this.#route(method),
-        returnsState: returnsState(code, scope, uses, this.#terms),
-      });
-    }
+    for (const method of methods.toSorted((a, b) => usesKey(b) - usesKey(a)))
+      this.methods.set(method.name, this.#route(method));
     for (const timer of timers) this.#checkTimer(timer);
     this.#checkConstructor(new Set(timers.map(({ code }) => code)));
     for (const use of this.#terms.uses) this.#checkEscape(use);
@@ -346,7 +334,7 @@ export class MethodRoutes {
       ],
       help: isSame
         ? `make one call for each key, or name \`${method}\` in \`borrows\`.`
-        : `move \`${field}\` out of the class. Emit an event here, and let the application update a Map of its own, or call a second service.`,
+        : `move \`${field}\` out of the class, into an object that a module exports. Change it here through \`sink(object)\`, whose calls run in the application, and read it there; a method without \`@Ask\` may delegate to it. Or emit an event, on which the application updates it or calls a second service.`,
     });
   }
 }

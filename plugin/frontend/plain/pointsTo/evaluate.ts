@@ -311,7 +311,7 @@ export class PointsTo {
     const first = expressions.findIndex(ts.isSpreadElement);
     const all = expressions.map((argument) =>
       ts.isSpreadElement(argument)
-        ? this.heap.iterate(this.evaluate(argument.expression), argument)
+        ? this.#unlessPrimitive(this.heap.iterate(this.evaluate(argument.expression), argument), argument)
         : this.#unlessPrimitive(this.evaluate(argument), argument),
     );
     if (first < 0) return { node, self: [], operands: all };

@@ -473,11 +473,102 @@ export const COPIES: Cases = {
     expected: "id, user.id, error RVN196",
     members: receiving("try { peer.send(JSON.stringify(user)); } catch { this.counts.delete(user.id); }"),
   },
-  "a `catch` that has more to catch": {
-    expected: "id, (any)",
+  "a wide `catch` that makes a result": {
+    expected: "id, (any), error RVN196",
+    members: receiving("try { const text = JSON.parse(user.id); peer.send(text); } catch { return 1; }"),
+  },
+  "a wide `catch` that sets a flag": {
+    expected: "id, (any), error RVN196",
     members: receiving(
-      "try { const text = JSON.parse(user.id); peer.send(text); } catch { return 1; } try { peer.send(''); } finally { user.id; }",
+      "let ok = true; try { JSON.parse(user.id); user.tags.forEach((tag) => peer.send(tag)); } catch { ok = false; } return ok;",
     ),
+  },
+  "the `catch` of a promise": {
+    expected: "id, user.id, error RVN196",
+    members: receiving(
+      "void peer.find().then(({ id }) => { peer.send(id); }).catch(() => this.counts.delete(user.id));",
+    ),
+  },
+  "a wide `catch` that logs and throws": {
+    expected: "id, (any)",
+    members: receiving(`try { const text = JSON.parse(user.id); peer.send(text); }
+      catch (cause) { console.error(cause); if (cause instanceof SyntaxError) throw new Error("No JSON.", { cause }); }
+      try { peer.send(''); } finally { user.id; }`),
+  },
+  "a `catch` beside calls that it never saw, or still sees": {
+    expected: "id, id",
+    members: `${SET} private async later(send: () => void) { send(); }
+      @Ask() async run(id: string, send: () => void, load: () => Promise<void>) {
+        try { await load(); await send(); setTimeout(() => send()); setTimeout(send); void this.later(send); }
+        catch { this.counts.delete(id); }
+        send();
+      }`,
+  },
+  "a `catch` in a durable service": {
+    expected: "ineligible, error RVN196",
+    members: `@Durable() ${COUNTS}
+      @Ask() run(id: string, send: (text: string) => void) { try { JSON.parse(id); send(id); } catch { this.counts.delete(id); } }`,
+  },
+  "void calls that a durable service waits for": {
+    expected: "ineligible, error RVN196, error RVN196",
+    members: `@Durable() ${COUNTS} @Ask() async run(work: () => void) { await work(); } @Ask() end(work: () => void) { return work(); }`,
+  },
+  "void calls that a durable service only makes": {
+    expected: "ineligible",
+    members: `@Durable() ${COUNTS}
+      @Ask() async run(work: () => void, load: () => Promise<void>) { await load(); [1].forEach(() => work()); return load(); }`,
+  },
+  "a change that is only logged": {
+    expected: "id, (any), error RVN196",
+    members: receiving("user.score++; console.log(user); return user.id;"),
+  },
+  "a change that is only tested": {
+    expected: "id, (any), error RVN196",
+    members: receiving("user.score++; if (user.score > 9) return false; return user !== undefined;"),
+  },
+  "a change beside the part that is stored": {
+    expected: "id, error RVN196",
+    members: `${LISTS} @Ask() put(id: string, user: { seen: number; tags: string[] }) { this.lists.set(id, user.tags); user.seen++; }`,
+  },
+  "a change beside another that is returned": {
+    expected: "id, (any), error RVN196",
+    members: receiving("user.tags.push('a'); return ++user.score;"),
+  },
+  "a change of an optional argument": {
+    expected: "id, id, error RVN196",
+    members: `${SET} @Ask() check(id: string, given?: string[]) { const found = given ?? []; found.push(id); return this.counts.has(id); }`,
+  },
+  "an argument that is stored, and then changed": {
+    expected: "id, id",
+    members: `private users = new Map<string, { seen: number }>();
+      @Ask() put(id: string, user: { seen: number }) { const entry = user; this.users.set(id, entry); entry.seen = 0; }
+      @Ask() see(id: string, user: { seen: number }) { let entry = this.users.get(id); if (!entry) this.users.set(id, (entry = user)); entry.seen++; }`,
+  },
+  "an argument that serves as scratch space": {
+    expected: "id, (any)",
+    module: "function order<T>(list: T[]): void { list.sort(); }",
+    members: receiving(`order(others); const ids: string[] = []; for (const { id } of others) ids.push(id);
+      let text = ""; while (user.tags.length > 0) text += user.tags.pop(); return [ids, text];`),
+  },
+  "a search for an element that the same list has yielded": {
+    expected: "id",
+    members: `private carts = new Map<string, { sku: string }[]>();
+      @Ask() toggle(id: string, item: { sku: string }): void {
+        const list = this.carts.getOrInsert(id, []); const found = list.find(({ sku }) => sku === item.sku);
+        if (found) list.splice(list.indexOf(found), 1); else list.push(item);
+      }`,
+  },
+  "a search for an element of another list": {
+    expected: "RVN179",
+    members: receiving("const found = [user].find(({ id }) => id); return found && others.indexOf(found);"),
+  },
+  "a comparison of promises": {
+    expected: "id",
+    members: `private loads = new Map<string, Promise<{ text: string }>>();
+      @Ask() async get(id: string, load: () => Promise<{ text: string }>) {
+        const loading = this.loads.get(id) ?? load(); this.loads.set(id, loading);
+        try { return await loading; } catch (error) { if (this.loads.get(id) === loading) this.loads.delete(id); throw error; }
+      }`,
   },
   "an instance behind an interface": {
     expected: "RVN121",

@@ -38,6 +38,34 @@ const DESCRIBED = {
       @Ask() swap(id: string) { const cart = this.carts.get(id); this.carts.set(id, { items: [] }); return cart; }
       @Ask() deny(earlier: Denied) { return new Denied(earlier.wait + 1); }`,
   }),
+  "parts.ts": sourceOf({
+    module: "interface Job { tags: string[] } interface Queue { jobs: Job[]; named: Map<string, Job>; uses: number }",
+    members: `private queues = new Map<string, Queue>();
+      private of(id: string): Queue { return this.queues.getOrInsertComputed(id, () => ({ jobs: [], named: new Map(), uses: 0 })); }
+      private copy(job: Job): Job { return { ...job, tags: [...job.tags] }; }
+      @Ask() add(id: string, job: Job): void { this.of(id).jobs.push(this.copy(job)); }
+      @Ask() name(id: string, name: string): void { this.of(id).named.set(name, { tags: [] }); }
+      @Ask() list(id: string) { return [...this.of(id).jobs]; }
+      @Ask() orEmpty(id: string) { return this.queues.get(id)?.jobs ?? []; }
+      @Ask() async page(id: string) { return { ids: [id], rows: this.of(id).jobs.map((job) => ({ ...job })) }; }
+      @Ask() capped(id: string) { const { jobs } = this.of(id); jobs.shift(); return jobs.slice(); }
+      @Ask() rotate(id: string) { const { jobs } = this.of(id); const job = jobs.shift(); if (job) jobs.push(job); return job; }
+      @Ask() touch(id: string) { const queue = this.of(id); this.queues.delete(id); this.queues.set(id, queue); return queue; }
+      @Ask() use(id: string) { const queue = this.of(id); if (++queue.uses > 9) this.queues.delete(id); return queue; }
+      @Ask() reset(id: string) { const queue = this.of(id); queue.jobs = []; return queue.jobs; }
+      @Ask() other(id: string, a: string, b: string) { const { named } = this.of(id); named.delete(a); return named.get(b); }
+      @Ask() first(id: string) { return this.copy(this.of(id).jobs[0]); }
+      @Ask() clone(id: string) { return structuredClone(this.of(id)); }
+      @Ask() next(id: string) { return this.of(id).jobs.shift(); }
+      @Ask() drain(id: string) { const queue = this.of(id); const { jobs } = queue; queue.jobs = []; return { jobs }; }
+      @Ask() claim(id: string, name: string) { const { named } = this.of(id); const job = named.get(name); named.delete(name); return job; }
+      @Ask() close(id: string) { const queue = this.queues.get(id); if (queue) this.queues.delete(id); return { ...queue }; }`,
+  }),
+  "events.ts": sourceOf({
+    module: "export class Room { moves = 0; }",
+    base: "EventEmitter<{ opened: [unknown] }>",
+    members: '@Ask() open(): void { this.emit("opened", new Room()); }',
+  }),
   "help.ts": sourceOf({
     members: `private seen = new Set<string>(); private timer = setInterval(() => this.seen.clear(), 1000);
       @Ask() see(id: string, hooks: { done(): void; skipped?(): void }): void { this.seen.add(id); hooks.done(); }
@@ -160,15 +188,34 @@ describe("the description of a service", () => {
       ],
       result: "instances",
     });
-    expect([methods["entry"]?.result, methods["copy"]?.result]).toEqual(["state", undefined]);
+    expect([methods["entry"]?.state, methods["copy"]?.state]).toEqual([true, [["tags", true]]]);
     expect(classes.map(({ name }) => name)).toEqual(["Money", "Overdrawn"]);
     expect(ports).toEqual(["store"]);
   });
 
   it("marks a result as state only if it stays there", () => {
     const methods = Object.entries(proved("results.ts").service.methods);
-    const marked = methods.filter(([, { result }]) => result === "state").map(([name]) => name);
+    const marked = methods.filter(([, { state }]) => state === true).map(([name]) => name);
     expect(marked).toEqual(["open", "items", "live", "lease"]);
+  });
+
+  it("marks the parts of a new result that are state, and none that the method has copied or taken out", () => {
+    const methods = Object.entries(proved("parts.ts").service.methods);
+    expect(Object.fromEntries(methods.flatMap(([name, { state }]) => (state ? [[name, state]] : [])))).toEqual({
+      list: [[null, true]],
+      orEmpty: true,
+      page: [["rows", [[null, [["tags", true]]]]]],
+      capped: [[null, true]],
+      rotate: true,
+      touch: true,
+      use: true,
+      reset: true,
+      other: true,
+    });
+  });
+
+  it("keeps the class of a mutable instance in an event, whatever its type says", () => {
+    expect(proved("events.ts").service.classes).toMatchObject([{ name: "Room" }]);
   });
 
   it("keeps a class without methods in a result, and takes it as a record", () => {

@@ -1,0 +1,102 @@
+/** Finds the parts of a result that stay in the state. The caller's write to its copy of those would be lost. */
+import { ts } from "ts-morph";
+import type { StateParts } from "../../../decorators/plainService.ts";
+import { unwrapped } from "../syntax/references.ts";
+import { returnedBy } from "../syntax/walk.ts";
+import { isScalar } from "../types/typeKinds.ts";
+import type { ServiceFacts } from "./facts.ts";
+import { nameOf } from "./pointsTo/evaluate.ts";
+import { ELEMENTS, HIDDEN, KEYS, reachableFrom, type AbstractObject, type Values } from "./pointsTo/heap.ts";
+import { retainedAt } from "./retainedState.ts";
+import { isCode, type FunctionCode } from "./serviceClass.ts";
+
+/** Below this depth, as in a recursive type, whatever may hold state counts as state. */
+const DEEPEST = 6;
+const CHOOSING = new Set([ts.SyntaxKind.QuestionQuestionToken, ts.SyntaxKind.BarBarToken]);
+
+export function returnedState(facts: ServiceFacts, code: FunctionCode): StateParts | undefined {
+  return merge(returnedBy(code).map((node) => new PartSearch(facts, retainedAt(facts, code, node)).inExpression(node)));
+}
+
+function merge(alternatives: readonly (StateParts | undefined)[]): StateParts | undefined {
+  if (alternatives.includes(true)) return true;
+  const lists = alternatives.filter((parts) => typeof parts === "object");
+  const names = new Set(lists.flat().map(([name]) => name));
+  return withParts(
+    [...names].map((name) => [name, merge(lists.flat().map(([other, parts]) => (other === name ? parts : undefined)))]),
+  );
+}
+
+function withParts(all: readonly (readonly [string | null, StateParts | undefined])[]): StateParts | undefined {
+  const found = all.flatMap(([name, parts]) => (parts === undefined ? [] : [[name, parts] as const]));
+  return found.length === 0 ? undefined : found;
+}
+
+class PartSearch {
+  readonly #entered = new Set<ts.Node>();
+
+  constructor(
+    private readonly facts: ServiceFacts,
+    private readonly retained: ReadonlySet<AbstractObject>,
+  ) {}
+
+  /** One site may create both entries and copies of them, so the syntax decides wherever it shows a new object. */
+  inExpression(written: ts.Expression): StateParts | undefined {
+    const { facts } = this;
+    const node = unwrapped(written);
+    const values = facts.valuesOf(node);
+    if (values.length === 0 || isScalar(facts.service.open.checker.getTypeAtLocation(node))) return undefined;
+    const inAll = (nodes: readonly ts.Expression[]): StateParts | undefined =>
+      merge(nodes.map((inner) => this.inExpression(inner)));
+    if (ts.isAwaitExpression(node)) return this.inExpression(node.expression);
+    if (ts.isConditionalExpression(node)) return inAll([node.whenTrue, node.whenFalse]);
+    if (ts.isBinaryExpression(node) && CHOOSING.has(node.operatorToken.kind)) return inAll([node.left, node.right]);
+    if (ts.isObjectLiteralExpression(node)) return this.#inLiteral(node, values);
+    // The constructor of a class may store its instance.
+    const isNew = (object: AbstractObject): boolean => object.node === node && facts.classesOf(object).length === 0;
+    if (values.every(isNew)) return withParts(this.#inCells(values, 0));
+    const parts = this.#inObjects(values, 0);
+    const helper = parts === true ? this.#helperOf(node) : undefined;
+    if (helper === undefined) return parts;
+    this.#entered.add(helper);
+    const returned = inAll(returnedBy(helper));
+    this.#entered.delete(helper);
+    return returned;
+  }
+
+  #inLiteral({ properties }: ts.ObjectLiteralExpression, values: Values): StateParts | undefined {
+    const last = properties.slice(properties.findLastIndex(ts.isSpreadAssignment) + 1).filter(ts.isPropertyAssignment);
+    return withParts(
+      this.#inCells(values, 0).map(([name, parts]) => {
+        const property = last.find((candidate) => nameOf(candidate.name) === name);
+        return [name, property && parts ? this.inExpression(property.initializer) : parts];
+      }),
+    );
+  }
+
+  /** Returns the function whose result is that of a call. */
+  #helperOf(node: ts.Node): FunctionCode | undefined {
+    if (!ts.isCallExpression(node) || this.#entered.size > DEEPEST) return undefined;
+    const [only, other] = this.facts.pointsTo.heap.callees.get(node) ?? [];
+    const isDirect = only === this.facts.service.open.checker.getResolvedSignature(node)?.declaration;
+    return isCode(only) && isDirect && other === undefined && !only.asteriskToken ? only : undefined;
+  }
+
+  #inObjects(values: Values, depth: number): StateParts | undefined {
+    // A promise stands beside its value, and is no part of a result.
+    const objects = values.filter(({ name }) => name !== "Promise");
+    const isRetained = (object: AbstractObject): boolean => this.retained.has(object);
+    if (![...reachableFrom(objects)].some(isRetained)) return undefined;
+    return depth > DEEPEST || objects.some(isRetained) || withParts(this.#inCells(objects, depth));
+  }
+
+  #inCells(objects: Values, depth: number): readonly (readonly [string | null, StateParts | undefined])[] {
+    const cells = objects
+      .flatMap(({ cells }) => [...cells])
+      .filter(([name]) => name === KEYS || !name.startsWith(HIDDEN));
+    const byName = Map.groupBy(cells, ([name]) => (name === ELEMENTS || name === KEYS ? null : name));
+    const inCells = (held: typeof cells): StateParts | undefined =>
+      this.#inObjects([...new Set(held.flatMap(([, { values }]) => [...values]))], depth + 1);
+    return [...byName].map(([name, held]) => [name, inCells(held)]);
+  }
+}

@@ -5,23 +5,22 @@ import { config } from "./config.ts";
 import { Db } from "./db.ts";
 import { Game } from "./game.ts";
 import { log } from "./log.ts";
-import { Scores } from "./scores.ts";
+import { scores } from "./scores.ts";
 import { buildServer } from "./server.ts";
 
 const SAVE_MS = 1000;
 
 const db = new Db(config.DATA_FILE);
-const scores = new Scores(db);
-await scores.load();
+await scores.load(db);
 const game = await service(Game, { args: [db] });
 
 // Two saves must not write the file at once.
 let saved = Promise.resolve();
 const save = (): Promise<void> =>
-  (saved = saved.then(() => scores.save()).catch((error: unknown) => log.error({ err: error }, "scores not saved")));
+  (saved = saved.then(() => scores.save(db)).catch((error: unknown) => log.error({ err: error }, "scores not saved")));
 const saving = setInterval(() => void save(), SAVE_MS);
 
-export const app = buildServer(game, scores);
+export const app = buildServer(game);
 app.addHook("onClose", async () => {
   clearInterval(saving);
   await stop(game);

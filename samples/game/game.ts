@@ -8,9 +8,10 @@ import { GameError } from "./errors.ts";
 import { log } from "./log.ts";
 import { Room } from "./room.ts";
 import type { Command, Listing, RoomEvent } from "./schema.ts";
+import { scoring } from "./scores.ts";
 
 @Service()
-export class Game extends EventEmitter<{ update: [roomId: string, event: RoomEvent]; scored: [user: string] }> {
+export class Game extends EventEmitter<{ update: [roomId: string, event: RoomEvent] }> {
   private readonly rooms = new Map<string, Room>();
 
   constructor(private readonly db: Db) {
@@ -55,7 +56,7 @@ export class Game extends EventEmitter<{ update: [roomId: string, event: RoomEve
       return;
     }
     const { event, scorers } = room.step();
-    for (const user of scorers) this.emit("scored", user);
+    for (const user of scorers) scoring.add(user);
     if (event) this.emit("update", room.id, event);
   }
 

@@ -1,17 +1,16 @@
 /** A player scores in many rooms, so no room's thread can own a score. The application keeps them all. */
+import { sink } from "riven";
 import type { Db } from "./db.ts";
 
-export class Scores {
+class Scores {
   private points = new Map<string, number>();
 
-  constructor(private readonly db: Db) {}
-
-  async load(): Promise<void> {
-    this.points = new Map(await this.db.loadScores());
+  async load(db: Db): Promise<void> {
+    this.points = new Map(await db.loadScores());
   }
 
-  async save(): Promise<void> {
-    await this.db.saveScores([...this.points]);
+  async save(db: Db): Promise<void> {
+    await db.saveScores([...this.points]);
   }
 
   add(user: string): void {
@@ -25,3 +24,8 @@ export class Scores {
       .map(([user, score]) => ({ user, score }));
   }
 }
+
+export const scores = new Scores();
+
+/** The rooms score through this. Its calls run in the application, whichever thread makes them. */
+export const scoring = sink(scores);

@@ -7,11 +7,11 @@ import { GameError } from "./errors.ts";
 import type { Game } from "./game.ts";
 import { log } from "./log.ts";
 import { Command, CreateRoom, JoinQuery, type RoomEvent } from "./schema.ts";
-import type { Scores } from "./scores.ts";
+import { scores } from "./scores.ts";
 
 const REFUSED = 4000;
 
-export function buildServer(game: Game | RunningService<Game>, scores: Scores): FastifyInstance {
+export function buildServer(game: Game | RunningService<Game>): FastifyInstance {
   const app = Fastify();
   const sockets = new Map<string, Set<WebSocket>>();
 
@@ -23,7 +23,6 @@ export function buildServer(game: Game | RunningService<Game>, scores: Scores): 
   app.get("/rooms", async () => game.lobby());
   app.get("/leaderboard", () => scores.leaderboard());
 
-  game.on("scored", (user: string) => scores.add(user));
   game.on("update", (room: string, event: RoomEvent) => {
     const text = JSON.stringify(event);
     for (const socket of sockets.get(room) ?? []) {

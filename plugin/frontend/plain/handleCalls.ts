@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hasModifier, isAccess } from "../desugar/nodes.ts";
+import { hasModifier, isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { isWrapper, unwrapped } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
@@ -88,9 +88,7 @@ function guardsAt(node: ts.Node): readonly Guard[] {
   if (!ts.isCallExpression(node) || !isAccess(node.expression)) return [];
   const name = accessedName(node.expression);
   const callback = name === "catch" || name === "then" ? node.arguments[name === "catch" ? 0 : 1] : undefined;
-  return callback
-    ? [{ guarded: node.expression.expression, handler: isCode(callback) ? callback.body : callback }]
-    : [];
+  return callback ? [{ guarded: node.expression.expression, handler: callback }] : [];
 }
 
 function defers(facts: ServiceFacts, node: ts.Node): boolean {
@@ -108,9 +106,9 @@ function throwingInto(facts: ServiceFacts, root: ts.Node): readonly ts.Node[] {
       if (!ts.isFunctionLike(child) && !(isSwallowed === true && child === node.tryBlock)) found.add(child);
     });
     for (const code of facts.pointsTo.heap.callees.get(node) ?? []) {
-      const isAsync = hasModifier(code, ts.SyntaxKind.AsyncKeyword);
-      const isFollowed = defers(facts, node) ? mayBePromise(node, checker) : true;
-      if (isFollowed && !((isAsync || defers(facts, node)) && isDropped(node, checker))) found.add(code);
+      const isLater = defers(facts, node) || hasModifier(code, ts.SyntaxKind.AsyncKeyword);
+      const isTimer = defers(facts, node) && !mayBePromise(node, checker);
+      if (!isTimer && !(isLater && isDropped(node, checker))) found.add(code);
     }
   }
   return [...found];
@@ -122,29 +120,30 @@ function throwingInto(facts: ServiceFacts, root: ts.Node): readonly ts.Node[] {
  */
 function onlyReports(facts: ServiceFacts, handler: ts.Node): boolean {
   const next = (node: ts.Node | undefined): boolean => node === undefined || onlyReports(facts, node);
+  const { checker } = facts.service.open;
+  // The callback of a promise's `catch`.
+  if (ts.isCallExpression(handler.parent))
+    return facts
+      .valuesOf(handler)
+      .every(({ kind, node }) => (kind === "function" ? isCode(node) && next(node.body) : kind !== "handle"));
   if (ts.isBlock(handler)) return handler.statements.every(next);
   if (ts.isExpressionStatement(handler) || ts.isVoidExpression(handler)) return next(handler.expression);
   if (ts.isReturnStatement(handler)) return next(handler.expression);
   if (ts.isIfStatement(handler))
-    return [handler.expression, handler.thenStatement, handler.elseStatement].every((part) =>
-      part === handler.expression ? isInert(facts, part) : next(part),
-    );
+    return isInert(facts, handler.expression) && next(handler.thenStatement) && next(handler.elseStatement);
   if (!isInert(facts, handler)) return false;
   if (ts.isThrowStatement(handler) || ts.isVariableStatement(handler) || ts.isContinueStatement(handler)) return true;
-  const { checker } = facts.service.open;
   const isEmpty = (checker.getTypeAtLocation(handler).flags & ts.TypeFlags.VoidLike) !== 0;
   return ts.isCallExpression(handler) ? isEmpty || isDropped(handler, checker) : ts.isIdentifier(handler) && isEmpty;
 }
 
 /** A package's function counts as a logger here. If it is none, the proof asks for `isolated`. */
 function isInert(facts: ServiceFacts, code: ts.Node): boolean {
-  return facts
-    .effectsOf(code)
-    .every(({ kind, objects }) =>
-      kind === "write"
-        ? [...objects].every((object) => !facts.state.has(object))
-        : kind !== "send" && kind !== "assign",
-    );
+  const assigns = (node: ts.Node): boolean => isAssignment(node) || isUpdate(node);
+  return (
+    !facts.codeRunBy(code).some((run) => nodesIn(run).some(assigns)) &&
+    !facts.effectsOf(code).some(({ kind, objects }) => kind === "send" || (kind === "write" && objects.size > 0))
+  );
 }
 
 /** Finds the void calls that a hosted service waits for. Its analysis assumes that they suspend nothing. */

@@ -5,12 +5,14 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
 import { isWrapper, unwrapped } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
 import { encloses, isDropped, UseSearch } from "./keys/uses.ts";
 import { outputSlice } from "./outputSlice.ts";
 import { accessedName, nameOf } from "./pointsTo/evaluate.ts";
 import { ARGUMENT, ELEMENTS, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import { ownerOf } from "./pointsTo/variables.ts";
 import { initializerOf, type FunctionCode } from "./serviceClass.ts";
 
 /** The properties that lead from a parameter to a value. Undefined stands for an element, or a computed name. */
@@ -117,9 +119,25 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
       return !COUNTING.test(name ?? "") && (call === change || !isEarlier(call));
     };
     const isValueUsed = !ts.isCallExpression(change) && outputs.has(change);
-    return isValueUsed || [...outputs].some(seesChange);
+    // The method itself is the user of a default, even if it only tests it.
+    const readers = isDefault(search, change)
+      ? facts.codeRunBy(code).flatMap((run) => nodesIn(run, (node) => node !== change))
+      : outputs;
+    return isValueUsed || [...readers].some(seesChange);
   };
   return writes.find((write) => !isPassedOn(write))?.node;
+}
+
+/** Tests for `options.limit ??= 10`, whose value comes from no state. */
+function isDefault(search: UseSearch, change: ts.Node): boolean {
+  if (!ts.isBinaryExpression(change) || change.operatorToken.kind !== ts.SyntaxKind.QuestionQuestionEqualsToken)
+    return false;
+  const mayVary = (node: ts.Node): boolean => {
+    const declaration = search.declarationOf(node);
+    if (declaration !== undefined) return !ts.isSourceFile(ownerOf(declaration));
+    return node.kind === ts.SyntaxKind.ThisKeyword || ts.isCallExpression(node);
+  };
+  return !nodesIn(change.right).some(mayVary);
 }
 
 function boundName(element: ts.BindingElement): string | undefined {

@@ -54,7 +54,9 @@ export function outputSlice(
   };
 
   const slice = new Set<ts.Node>([...returnedBy(code), ...effects.filter(isOutput).flatMap(operandsOf)]);
-  const add = (node: ts.Node | undefined): void => void (node && slice.add(node));
+  const add = (node: ts.Node | undefined): void => {
+    if (node !== undefined) slice.add(node);
+  };
   for (const node of slice) {
     if (ts.isBindingElement(node) || ts.isVariableDeclaration(node) || ts.isParameter(node)) {
       sourcesOf(node).forEach(add);

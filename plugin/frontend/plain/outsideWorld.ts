@@ -83,10 +83,10 @@ function comparesOwnValues(facts: ServiceFacts, node: ts.Node): boolean {
     const declaration = name && search.declarationOf(name);
     return declaration && ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const ? declaration : undefined;
   };
-  const listOf = (call: ts.Node | undefined, method: string): ts.Node | undefined =>
-    call && ts.isCallExpression(call) && isAccess(call.expression) && accessedName(call.expression) === method
-      ? constantOf(call.expression.expression)
-      : undefined;
+  const listOf = (call: ts.Node | undefined, method: string): ts.Node | undefined => {
+    const callee = call && ts.isCallExpression(call) ? call.expression : undefined;
+    return callee && isAccess(callee) && accessedName(callee) === method ? constantOf(callee.expression) : undefined;
+  };
   const [list, found] = [
     listOf(node, "indexOf"),
     ts.isCallExpression(node) ? constantOf(node.arguments[0]) : undefined,

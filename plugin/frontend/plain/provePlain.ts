@@ -9,7 +9,6 @@ import { portName } from "../read/readPorts.ts";
 import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
-import { isScalar } from "../types/typeKinds.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
@@ -206,7 +205,7 @@ function describeMethods(
       `the result of \`${name}\``,
       code.type ?? code.name ?? code,
     );
-    const state = isScalar(type) ? undefined : returnedState(facts, code);
+    const state = returnedState(facts, code, type);
     return [
       name,
       {

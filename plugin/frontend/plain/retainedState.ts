@@ -77,16 +77,20 @@ function isRemoving(call: ts.CallExpression): boolean {
 function certainlyRun(search: UseSearch, code: FunctionCode, returned: ts.Node): readonly ts.Node[] {
   const { checker } = search.facts.service.open;
   const found = new Set<ts.Node>();
+  const result = reachableFrom(search.facts.valuesOf(returned));
+  const leadsToResult = (name: ts.Node): boolean =>
+    search.declarationOf(name)?.parent !== code && !reachableFrom(search.facts.valuesOf(name)).isDisjointFrom(result);
   /** Without the object that `if (entry)` tests for, there is nothing to take. */
   const isPresenceTest = (test: ts.Expression): boolean =>
     ts.isBinaryExpression(test) && test.operatorToken.kind === ts.SyntaxKind.ExclamationEqualsEqualsToken
       ? (checker.getTypeAtLocation(test.right).flags & ts.TypeFlags.Undefined) !== 0 && isPresenceTest(test.left)
-      : ts.isIdentifier(test) && !isScalar(checker.getTypeAtLocation(test));
+      : ts.isIdentifier(test) && !isScalar(checker.getTypeAtLocation(test)) && leadsToResult(test);
   const visit = (node: ts.Node): void => {
     if (found.has(node) || ts.isFunctionLike(node) || ts.isIterationStatement(node, false)) return;
     found.add(node);
     if (ts.isIfStatement(node)) return isPresenceTest(node.expression) ? visit(node.thenStatement) : undefined;
-    if (ts.isConditionalExpression(node) || ts.isSwitchStatement(node) || ts.isCatchClause(node)) return;
+    if (ts.isConditionalExpression(node) || ts.isSwitchStatement(node)) return;
+    if (ts.isTryStatement(node) && node.catchClause !== undefined) return;
     if (ts.isBinaryExpression(node) && node.operatorToken.kind !== ts.SyntaxKind.EqualsToken) return visit(node.left);
     const body = ts.isCallExpression(node) ? search.calleeOf(node)?.body : undefined;
     ts.forEachChild(node, visit);
@@ -122,9 +126,9 @@ function removalBy(search: UseSearch, node: ts.Node, all: readonly ts.Node[]): R
   /** A later read would yield the replacement. */
   const replacing = (replacement: ts.Expression | undefined, property?: string): Removal | undefined => {
     const code = ts.findAncestor(node, ts.isFunctionLike) ?? node;
-    const isHarmless = (other: ts.Node): boolean =>
-      (encloses(code, other) && other.end <= node.end) ||
-      (property !== undefined && !(isAccess(other.parent) && (accessedName(other.parent) ?? property) === property));
+    const mayRead = ({ parent }: ts.Node): boolean =>
+      property === undefined || (isAccess(parent) && (accessedName(parent) ?? property) === property);
+    const isHarmless = (other: ts.Node): boolean => (encloses(code, other) && other.end <= node.end) || !mayRead(other);
     return isDropped(node, checker) && others().every(isHarmless)
       ? { node, holders, property, replacement }
       : undefined;
@@ -152,8 +156,9 @@ function removalBy(search: UseSearch, node: ts.Node, all: readonly ts.Node[]): R
     return WITHOUT_ELEMENT.test(accessedName(parent) ?? "");
   };
   const isLibraryCall = (call: ts.Node): boolean =>
-    ts.isNewExpression(call) ||
-    (ts.isCallExpression(call) && search.calleeOf(call) === undefined && !isDropped(call, checker));
+    ts.isCallExpression(call)
+      ? search.calleeOf(call) === undefined && !isDropped(call, checker)
+      : ts.isNewExpression(call);
   return others().every(yieldsOnlyTaken) ? { node, holders } : undefined;
 }
 

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import type { StateParts } from "../../../decorators/plainService.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { returnedBy } from "../syntax/walk.ts";
-import { isScalar } from "../types/typeKinds.ts";
+import { isScalar, membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { nameOf } from "./pointsTo/evaluate.ts";
 import { ELEMENTS, HIDDEN, KEYS, reachableFrom, type AbstractObject, type Values } from "./pointsTo/heap.ts";
@@ -14,8 +14,38 @@ import { isCode, type FunctionCode } from "./serviceClass.ts";
 const DEEPEST = 6;
 const CHOOSING = new Set([ts.SyntaxKind.QuestionQuestionToken, ts.SyntaxKind.BarBarToken]);
 
-export function returnedState(facts: ServiceFacts, code: FunctionCode): StateParts | undefined {
-  return merge(returnedBy(code).map((node) => new PartSearch(facts, retainedAt(facts, code, node)).inExpression(node)));
+export function returnedState(facts: ServiceFacts, code: FunctionCode, type: ts.Type): StateParts | undefined {
+  if (isScalar(type)) return undefined;
+  const parts = merge(
+    returnedBy(code).map((node) => new PartSearch(facts, retainedAt(facts, code, node)).inExpression(node)),
+  );
+  return parts && withoutPrimitives(parts, [type], facts.service.open.checker);
+}
+
+/** The analysis takes a string from the library, such as a drawn id, for an object. */
+function withoutPrimitives(
+  parts: StateParts,
+  types: readonly ts.Type[],
+  checker: ts.TypeChecker,
+): StateParts | undefined {
+  const objects = types.flatMap(membersOf).filter((type) => !isScalar(type));
+  if (objects.length === 0) return undefined;
+  if (parts === true) return true;
+  const typeAt = (type: ts.Type, name: string | null): ts.Type => {
+    const property = name === null ? undefined : type.getProperty(name);
+    const element = checker.isArrayLikeType(type) ? type.getNumberIndexType() : undefined;
+    return (property && checker.getTypeOfSymbol(property)) ?? element ?? checker.getUnknownType();
+  };
+  return withParts(
+    parts.map(([name, inner]) => [
+      name,
+      withoutPrimitives(
+        inner,
+        objects.map((type) => typeAt(type, name)),
+        checker,
+      ),
+    ]),
+  );
 }
 
 function merge(alternatives: readonly (StateParts | undefined)[]): StateParts | undefined {
@@ -78,8 +108,9 @@ class PartSearch {
   #helperOf(node: ts.Node): FunctionCode | undefined {
     if (!ts.isCallExpression(node) || this.#entered.size > DEEPEST) return undefined;
     const [only, other] = this.facts.pointsTo.heap.callees.get(node) ?? [];
-    const isDirect = only === this.facts.service.open.checker.getResolvedSignature(node)?.declaration;
-    return isCode(only) && isDirect && other === undefined && !only.asteriskToken ? only : undefined;
+    const isDirect =
+      other === undefined && only === this.facts.service.open.checker.getResolvedSignature(node)?.declaration;
+    return isCode(only) && isDirect && !only.asteriskToken ? only : undefined;
   }
 
   #inObjects(values: Values, depth: number): StateParts | undefined {

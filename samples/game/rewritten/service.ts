@@ -11,6 +11,7 @@ import { config } from "../config.ts";
 import { GameError } from "../errors.ts";
 import { Game } from "../game.ts";
 import { log } from "../log.ts";
+import { scoring } from "../scores.ts";
 
 const services: BuiltServices = {
   roles: [Game],
@@ -19,7 +20,7 @@ const services: BuiltServices = {
     "riven": "0.1.0",
     "module": "samples/game/game.ts",
     "folder": "samples/game/rewritten",
-    "digest": "bc55eb3f7e5405be",
+    "digest": "c6ce9f68ab176f39",
     "parts": []
   },
   // prettier-ignore
@@ -89,7 +90,10 @@ const services: BuiltServices = {
       definitions: {},
       ports: [],
       constants: [{name: "config", file: "samples/game/config.ts", value: config}],
-      sinks: [{name: "log", file: "samples/game/log.ts", methods: ["info"], value: log}],
+      sinks: [
+        {name: "log", file: "samples/game/log.ts", methods: ["info"], value: log},
+        {name: "scoring", file: "samples/game/scores.ts", value: scoring}
+      ],
       classes: [
         GameError,
         [errorsOfZod, "ZodCompileAsyncError"],
@@ -102,4 +106,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 0edf86bf
+// riven checksum 9639aeb6

@@ -154,6 +154,12 @@ it("freezes the copy of an object of the state, because a write to it would be l
   expect(seen).toEqual(new Set());
 });
 
+it("freezes only the parts of a new result that are objects of the state", async () => {
+  await rooms.tag("hall", "new");
+  const list = await rooms.tagsOf("hall");
+  expect([list, list[0], list[0]?.names].map((part) => Object.isFrozen(part))).toEqual([false, false, true]);
+});
+
 it("has a clock that moves within a call", async () => {
   expect(await rooms.spin(3)).toBe(true);
 });

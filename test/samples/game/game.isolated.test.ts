@@ -4,7 +4,7 @@ import { GameError } from "../../../samples/game/errors.ts";
 import { Game } from "../../../samples/game/game.ts";
 import { log } from "../../../samples/game/log.ts";
 import type { RoomEvent } from "../../../samples/game/schema.ts";
-import { Scores } from "../../../samples/game/scores.ts";
+import { scores } from "../../../samples/game/scores.ts";
 
 const db = {
   findProfile: (id: string) => Promise.resolve(id === "ghost" ? undefined : { id, name: id, speed: 3 }),
@@ -22,8 +22,6 @@ beforeEach(() => {
 afterEach(() => jest.useRealTimers());
 
 it("lets a player walk to the coin and score", async () => {
-  const scores = new Scores(db);
-  game.on("scored", (user) => scores.add(user));
   const room = game.createRoom("a", 1);
   await game.join(room, "u1");
   expect(game.command(room, "u1", { type: "move", seq: 1, x: 1, y: 0 })).toMatchObject({ steps: 1 });

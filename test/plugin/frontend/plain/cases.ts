@@ -483,6 +483,16 @@ export const COPIES: Cases = {
       "let ok = true; try { JSON.parse(user.id); user.tags.forEach((tag) => peer.send(tag)); } catch { ok = false; } return ok;",
     ),
   },
+  "a wide `catch` that collects": {
+    expected: "id, (any), error RVN196",
+    members: receiving(
+      "const bad: string[] = []; try { JSON.parse(user.id); peer.send(''); } catch { bad.push(user.id); } return bad;",
+    ),
+  },
+  "a logger as the `catch` of a promise": {
+    expected: "id, (any)",
+    members: receiving("peer.find().then(({ id }) => peer.send(id)).catch(console.error);"),
+  },
   "the `catch` of a promise": {
     expected: "id, user.id, error RVN196",
     members: receiving(
@@ -543,6 +553,14 @@ export const COPIES: Cases = {
     members: `private users = new Map<string, { seen: number }>();
       @Ask() put(id: string, user: { seen: number }) { const entry = user; this.users.set(id, entry); entry.seen = 0; }
       @Ask() see(id: string, user: { seen: number }) { let entry = this.users.get(id); if (!entry) this.users.set(id, (entry = user)); entry.seen++; }`,
+  },
+  "a default that the method tests": {
+    expected: "id, id",
+    members: `${SET} @Ask() hit(id: string, options: { most?: number }) { options.most ??= 2; if (this.counts.get(id)! > options.most) return false; return true; }`,
+  },
+  "a default that comes from the state": {
+    expected: "id, id, error RVN196",
+    members: `${SET} @Ask() hit(id: string, out: { n?: number }) { out.n ??= this.counts.get(id) ?? 0; if (out.n > 2) return false; return true; }`,
   },
   "an argument that serves as scratch space": {
     expected: "id, (any)",

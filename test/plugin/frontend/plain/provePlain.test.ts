@@ -52,6 +52,7 @@ const DESCRIBED = {
       @Ask() rotate(id: string) { const { jobs } = this.of(id); const job = jobs.shift(); if (job) jobs.push(job); return job; }
       @Ask() touch(id: string) { const queue = this.of(id); this.queues.delete(id); this.queues.set(id, queue); return queue; }
       @Ask() use(id: string) { const queue = this.of(id); if (++queue.uses > 9) this.queues.delete(id); return queue; }
+      @Ask() peek(id: string, end?: { why: string }) { const queue = this.of(id); if (end) this.queues.delete(id); return queue; }
       @Ask() reset(id: string) { const queue = this.of(id); queue.jobs = []; return queue.jobs; }
       @Ask() other(id: string, a: string, b: string) { const { named } = this.of(id); named.delete(a); return named.get(b); }
       @Ask() first(id: string) { return this.copy(this.of(id).jobs[0]); }
@@ -116,7 +117,19 @@ beforeAll(() => {
   const withoutScores = GAME_SERVER["game.ts"]
     .replaceAll(/ {2}@Ask\(\) (?:async load|async save|leaderboard)[^]*?\n {2}\}\n/g, "")
     .replaceAll(/.*\bscores\b.*\n/g, "");
-  const game = { ...GAME_SERVER, "edited.ts": withoutScores };
+  const withSink = GAME_SERVER["game.ts"]
+    .replace(/ {2}private scores.*\n/, "")
+    .replaceAll(/@Ask\(\) (?=async load|async save|leaderboard)/g, "")
+    .replace(/this\.scores\.set.*/, "scoring.add(user);")
+    .replaceAll("this.scores", "scores.points");
+  const game = {
+    ...GAME_SERVER,
+    "edited.ts": withoutScores,
+    "delegating.ts": `import { scores, scoring } from "./scores.ts";\n${withSink}`,
+    "scores.ts": `import { sink } from "riven";
+      class Scores { points = new Map<string, number>(); add(user: string) { this.points.set(user, (this.points.get(user) ?? 0) + 1); } }
+      export const scores = new Scores(); export const scoring = sink(scores);`,
+  };
   const unpromised = { "unpromised.ts": DESCRIBED["promised.ts"].replace('{ isolated: ["texts"] }', "") };
   verdicts = proveAll({ ...Object.fromEntries(files), ...game, ...unpromised, ...DESCRIBED, ...ENTITIES });
 }, 120_000);
@@ -159,6 +172,11 @@ describe("the game server", () => {
     expect(diagnosticsOf("game.ts")).toMatchObject([
       { code: "RVN303", message: "`createRoom` uses `scores` by a second key" },
     ]);
+  });
+
+  it("is accepted with the sink that the refusal advises, and methods that delegate", () => {
+    expect(diagnosticsOf("game.ts")[0]?.help).toContain("`sink(object)`");
+    expect(proved("delegating.ts").service.sinks.map(({ name }) => name)).toContain("scoring");
   });
 
   it("is accepted without them", () => {
@@ -209,6 +227,7 @@ describe("the description of a service", () => {
       rotate: true,
       touch: true,
       use: true,
+      peek: true,
       reset: true,
       other: true,
     });

@@ -134,6 +134,10 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
     return found;
   }
 
+  @Ask() tagsOf(id: string): { names?: string[]; seen?: Set<string> }[] {
+    return [{ ...this.tags.get(id) }];
+  }
+
   /** Returns the mark that the group had before. */
   @Ask() mark(id: string, group: string, isLater = false): number | undefined {
     const groups: { [group: string]: { mark?: number } } = {};

@@ -39,7 +39,8 @@ const services: BuiltServices = {
             {name: "name", schema: {kind: "string"}},
             {name: "blank", schema: {kind: "typedArray", name: "Uint8Array"}}
           ],
-          route: {kind: "key", key: {path: ["name"]}}
+          route: {kind: "key", key: {path: ["name"]}},
+          state: true
         },
         signed: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
         approved: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
@@ -58,4 +59,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 66dbf7d9
+// riven checksum 2ea16406

@@ -77,9 +77,8 @@ function lostWrite(facts: ServiceFacts, code: FunctionCode, argument: AbstractOb
 
   const changeBy = ({ node }: SideEffect): ts.Node => {
     const { parent } = node;
-    return isAccess(node) && (isAssignment(parent) || isUpdate(parent) || ts.isDeleteExpression(parent))
-      ? parent
-      : node;
+    const isTarget = isAssignment(parent) || isUpdate(parent) || ts.isDeleteExpression(parent);
+    return isAccess(node) && isTarget ? parent : node;
   };
   const outputs = outputSlice(search, code, new Set(writes.map(changeBy).filter((node) => isDropped(node, checker))));
   const holdsArgument = (node: ts.Node): boolean =>

@@ -113,7 +113,7 @@ export class ServiceSignatures {
   }
 
   /** Says what a copy of some objects needs. Their type may be an interface, which hides their classes. */
-  #copyingObjects(values: Values, declared: readonly ts.ClassDeclaration[]): CopyNeeds {
+  #copyingObjects(values: Values, declared: readonly ts.ClassDeclaration[], isSent: boolean): CopyNeeds {
     const { checker } = this.service.open;
     const classesOf = ({ kind, cells }: AbstractObject): readonly ts.ClassLikeDeclaration[] =>
       [...((kind === "object" && cells.get(PROTOTYPE)?.values) || [])].map(({ node }) => node).filter(ts.isClassLike);
@@ -130,24 +130,29 @@ export class ServiceSignatures {
     for (const node of new Set(objects.flatMap(classesOf))) {
       const needs = this.copying(typeOf(node));
       if (needs.blocker !== undefined) return needs;
-      // A class with methods has passed as immutable. One with only fields is data, whose copy may keep its prototype.
       const known = this.#known.find((other) => other === node);
-      if (known !== undefined && this.#isRestorable(known, true)) classes.add(known);
+      if (known !== undefined && this.#isRestorable(known, isSent)) classes.add(known);
       else record = typeOf(node);
     }
     // A value that keeps some prototypes must keep all.
     const blocker =
       record && classes.size > 0
-        ? `an instance of \`${checker.typeToString(record)}\`, which is not exported, beside instances of exported classes`
+        ? `an instance of \`${checker.typeToString(record)}\`, which would lose its class, beside instances that keep theirs`
         : undefined;
     return { blocker, classes: [...classes] };
   }
 
-  /** Reports a result or an operand of a send that cannot be copied, and returns whether it holds instances. */
-  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node): boolean {
+  /**
+   * Reports a result or an operand of a send that cannot be copied, and returns whether it holds instances.
+   *
+   * @param isSent A mutable class without methods then keeps its prototype. In a result it is a record, as on a cluster.
+   */
+  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node, isSent = false): boolean {
     const declared = this.copying(type);
     const { blocker, classes } =
-      declared.blocker !== undefined || isScalar(type) ? declared : this.#copyingObjects(values, declared.classes);
+      declared.blocker !== undefined || isScalar(type)
+        ? declared
+        : this.#copyingObjects(values, declared.classes, isSent);
     for (const owner of classes) (declared.classes.includes(owner) ? this.classes : this.sentClasses).add(owner);
     if (blocker !== undefined)
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {

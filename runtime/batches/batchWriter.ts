@@ -30,7 +30,7 @@ import {
 } from "./batchFormat.ts";
 import { NAMED_CLIENTS, type Numbering } from "./numbering.ts";
 
-/** Receives a frame whose bytes are never overwritten, the number of its messages, and their attachments. */
+/** Receives a frame, the number of its messages, and their attachments. */
 export type OnBatch = (frame: Uint8Array, messages: number, attachments: BatchAttachments | undefined) => void;
 
 /** One list for each message that has any. */
@@ -48,6 +48,7 @@ const SHORT_COPY = 192;
 export class BatchWriter {
   readonly #numbering: Numbering;
   readonly #onBatch: OnBatch;
+  readonly #isCopied: boolean;
   #block = NO_BLOCK;
   #capacity = 0;
   /** The open batch lies between these positions. */
@@ -67,9 +68,11 @@ export class BatchWriter {
   #handlerName = "";
   #handlerNumber = 0;
 
-  constructor(numbering: Numbering, onBatch: OnBatch) {
+  /** @param isCopied True if `onBatch` copies each frame, so that the next may overwrite it. */
+  constructor(numbering: Numbering, onBatch: OnBatch, isCopied = false) {
     this.#numbering = numbering;
     this.#onBatch = onBatch;
+    this.#isCopied = isCopied;
   }
 
   /** The bytes of the open batch. */
@@ -116,7 +119,7 @@ export class BatchWriter {
     view.setUint8(start + LENGTH_BYTES, BATCH_FRAME);
     view.setUint8(start + LENGTH_BYTES + 1, Number(this.#hasRequests));
     view.setUint16(start + LENGTH_BYTES + 2, messages, true);
-    this.#start = end;
+    this.#start = this.#position = this.#isCopied ? 0 : end;
     this.#messages = 0;
     this.#hasRequests = false;
     this.#attachments = undefined;
@@ -170,7 +173,8 @@ export class BatchWriter {
     requireStack();
     const doubled = Math.min(Math.max(2 * this.#capacity, FIRST_BLOCK_BYTES), BLOCK_BYTES);
     this.seal();
-    this.#use(new ByteBlock(Buffer.allocUnsafeSlow(Math.max(doubled, needed))));
+    const size = Math.max(doubled, needed);
+    if (!this.#isCopied || size > this.#capacity) this.#use(new ByteBlock(Buffer.allocUnsafeSlow(size)));
   }
 
   #use(block: ByteBlock): void {

@@ -80,7 +80,7 @@ export class Activations {
   readonly #failures: Failure[] = [];
   #hasCrashed = false;
   /**
-   * A plain service's method has just returned with the built-ins intact. Until its turn ends or microtasks run, that one
+   * A method has just returned with the built-ins intact. Until its turn ends or a reaction runs, that one
    * comparison also serves for the end of its activation, and for the start of the next.
    */
   #hasComparedBuiltIns = false;
@@ -301,9 +301,11 @@ export class Activations {
       if (isPromise(result)) return this.#followNative(entry.name, request, result as Thenable);
       if (request === undefined) return result;
       // No rollback would withdraw the reply.
-      if (isServer && !this.#canUndo() && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
+      const compares = isServer && !this.#canUndo();
+      if (compares && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
       outbox.reply(request, { value: result });
-      this.#hasComparedBuiltIns = this.#parts.native?.hasMicrotasks === false;
+      const { native, continuations } = this.#parts;
+      this.#hasComparedBuiltIns = compares && native?.hasMicrotasks !== true && continuations?.isUsed !== true;
     } catch (error) {
       // Replicas and replays overflow at different depths. An input may cause that, so it never stops the instance.
       if (this.#canUndo() && isStackOverflow(error)) throw error;

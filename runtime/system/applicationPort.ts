@@ -37,7 +37,7 @@ export type HandleRelease = readonly [target: number, receipts: number];
 /** Each method takes one argument, which is the payload. */
 export interface ApplicationPort {
   tell(use: ObjectUse): void;
-  ask(use: ObjectUse): PromiseLike<Wrapped>;
+  ask(use: ObjectUse): PromiseLike<unknown>;
   /** Assigns the only value to the property at the end of the path. */
   set(use: ObjectUse): void;
   release(released: readonly HandleRelease[]): void;

@@ -1,5 +1,6 @@
 /** How long the caller of a request waits. Senders, links and receivers all drop a request whose caller no longer does. */
 import type { Extensions, Message } from "../wire/message.ts";
+import { isResumption } from "../wire/reservedHandlers.ts";
 import type { Deployment } from "./deployment.ts";
 
 export type RequestLifetime = Pick<Extensions, "expires" | "caller">;
@@ -12,7 +13,8 @@ export function isAbandoned({ expires, caller }: RequestLifetime): boolean {
 
 /** Adds the deadline to the request of a host, which reads no clock. */
 export function withDeadline({ roles }: Deployment, message: Message): Message {
-  if (message.ask === undefined || message.stream !== undefined || message.expires !== undefined) return message;
+  const isRequest = message.ask !== undefined && !isResumption(message.handler);
+  if (!isRequest || message.stream !== undefined || message.expires !== undefined) return message;
   const route = roles.get(message.destination.role)?.handlers.get(message.handler);
   if (route?.ask === undefined || route.internal || route.isOrdered === true) return message;
   const limited = message.extend();

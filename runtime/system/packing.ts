@@ -4,13 +4,14 @@
  *     return new Money(5);       // arrives as a `Money`, if the service exports that class
  *     throw new ZodError(issues); // arrives with its class, its hidden properties and its causes
  *
- * Plain data needs none of this, and takes the faster codec.
+ * Plain data takes the faster codec, unless it holds one object twice, which the codec would turn into two.
  */
 import { deserialize, serialize } from "node:v8";
 import { types } from "node:util";
 import { ambient, HIDDEN } from "../../decorators/ambient.ts";
 import type { AnyClass } from "../../decorators/binding.ts";
 import { BUILT_IN_ERRORS } from "../../decorators/conventions.ts";
+import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { classTestsOf, type ClassTests } from "../wire/codec/payloadRules.ts";
 import {
   admitsRecord,
@@ -45,29 +46,34 @@ export class Packing {
   readonly #ofPackages: ReadonlySet<unknown>;
   readonly #tests: ClassTests;
 
-  /**
-   * @param classes Equal lists on both threads; see `PlainService.classes`.
-   * @param hosted The tests of a hosted service's schema.
-   */
-  constructor(classes: readonly unknown[], hosted?: ClassTests) {
+  /** @param classes Equal lists on both threads; see `PlainService.classes`. */
+  constructor(classes: readonly unknown[], schema?: ProtocolSchema, isHosted = false) {
     const all = [Error, AggregateError, ...BUILT_IN_ERRORS, ...classes].map(prototypeOf);
-    this.isHosted = hosted !== undefined;
-    this.#tests = hosted ?? classTestsOf(undefined);
+    this.isHosted = isHosted;
+    this.#tests = classTestsOf(schema);
     this.#ofPackages = new Set(classes.filter(Array.isArray).flatMap((named) => findInPackage(named)?.prototype ?? []));
     this.#prototypes = all;
     this.#indexes = new Map(all.map((prototype) => [prototype, all.indexOf(prototype)]));
   }
 
   wrap(value: unknown): Wrapped {
-    return this.#holdsInstance(value, 0) ? { packed: this.pack(value) } : { data: value };
+    return this.isNeededFor(value) ? { packed: this.pack(value) } : { data: value };
+  }
+
+  /** Tests whether the codec would lose something of a value. It reports whatever is no data itself. */
+  isNeededFor(value: unknown): boolean {
+    return isObject(value) && this.#isNeededWithin(value, new Visited(), 0);
   }
 
   unwrap(wrapped: Wrapped): unknown {
     return "packed" in wrapped ? this.unpack(wrapped.packed) : wrapped.data;
   }
 
-  /** @throws TypeError if the value holds what it must refuse. */
-  pack(root: unknown, unknown: Unknown = "refuse"): Uint8Array {
+  /**
+   * @param admits Tests for a class without methods whose instances may become records, as in the codec.
+   * @throws TypeError if the value holds what it must refuse.
+   */
+  pack(root: unknown, unknown: Unknown = "refuse", admits = this.#tests.isPlain): Uint8Array {
     const instances: Instance[] = [];
     const copies = new Map<object, unknown>();
     const copy = (value: unknown, mode: Unknown): unknown => {
@@ -91,7 +97,7 @@ export class Packing {
       const index = Reflect.getPrototypeOf(value) === null ? NO_PROTOTYPE : this.#indexes.get(prototype);
       if (index !== undefined) instances.push([remember({}), index, []]);
       else if (prototype?.constructor === Object || prototype === undefined) remember({});
-      else if (this.isHosted && kindOf(value) === "record" && admitsRecord(value, this.#tests.isPlain)) remember({});
+      else if (kindOf(value) === "record" && admitsRecord(value, admits)) remember({});
       else if (mode !== "flatten") return leaveOut(`An instance of ${classNameOf(prototype)}`, mode);
       else if (hasToJson(value)) return remember(copy((value as Date).toJSON(), "omit"));
       else remember({});
@@ -142,15 +148,34 @@ export class Packing {
     return [this.#indexes.get(known) ?? 0, [...properties.keys()].filter((name) => !isShown(name)), properties];
   }
 
-  /** The codec reports a cycle, and whatever else is no data. */
-  #holdsInstance(value: unknown, depth: number): boolean {
-    if (!isObject(value) || ArrayBuffer.isView(value)) return false;
-    if (depth > MAX_NESTING || value instanceof Error || this.#indexes.has(Reflect.getPrototypeOf(value))) return true;
-    const isCollection = value instanceof Map || value instanceof Set;
-    if (value instanceof Map && value.keys().some((key) => this.#holdsInstance(key, depth + 1))) return true;
-    for (const part of isCollection ? value.values() : Object.values(value))
-      if (this.#holdsInstance(part, depth + 1)) return true;
+  #isNeededWithin(object: object, visited: Visited, depth: number): boolean {
+    if (!visited.add(object) || depth > MAX_NESTING) return true;
+    const prototype = Reflect.getPrototypeOf(object);
+    const isNeededFor = (part: unknown): boolean => isObject(part) && this.#isNeededWithin(part, visited, depth + 1);
+    if (prototype === Array.prototype) return (object as unknown[]).some(isNeededFor);
+    if (prototype !== Object.prototype) {
+      if (ArrayBuffer.isView(object)) return false;
+      if (object instanceof Error || this.#indexes.has(prototype)) return true;
+      if (object instanceof Map && object.keys().some(isNeededFor)) return true;
+      if (object instanceof Map || object instanceof Set) return object.values().some(isNeededFor);
+    }
+    for (const name in object) if (isNeededFor(object[name as keyof object])) return true;
     return false;
+  }
+}
+
+const FEW_OBJECTS = 24;
+
+/** A set of objects. Most values have so few that a search is faster than giving each a hash. */
+class Visited {
+  readonly #first: object[] = [];
+  #all: Set<object> | undefined;
+
+  /** Returns false if the set had the object. */
+  add(object: object): boolean {
+    if (this.#first.length < FEW_OBJECTS) return !this.#first.includes(object) && this.#first.push(object) > 0;
+    const all = (this.#all ??= new Set(this.#first));
+    return all.size < all.add(object).size;
   }
 }
 

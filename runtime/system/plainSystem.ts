@@ -58,13 +58,14 @@ export function describePlain(service: PlainService): RewrittenSystem & { readon
   const { name } = roleOf(role);
   const routes = mapMethods(service, (method) => routeOf(service, method));
   const handlers = { ...routes, [PART]: { component: MAIN, internal: true } };
+  const schema = schemaOf(name, service);
   const components = { [MAIN]: { partitions: 1, partitioned: service.isWhole !== true } };
   return {
     components: { [name]: { [MAIN]: role } },
     routing: { roles: { [name]: { components, handlers, timers: {} } } },
-    schema: schemaOf(name, service),
+    schema,
     constants: service.constants.map((constant) => ({ ...constant, isFinalAfterLoad: true })),
-    packing: new Packing(service.classes),
+    packing: new Packing(service.classes, schema),
   };
 }
 

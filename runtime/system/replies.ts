@@ -1,6 +1,6 @@
 /**
  * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the
- * instance that asked, whose payload is `{ value }` or `{ error, class?, causes? }`.
+ * instance that asked, whose payload is `{ value }` or `{ error, class?, causes? }`. Threads also pack a value or an error.
  *
  *     @Ask() balance(m: { id: string }): number { return this.balances.get(m.id)!; }
  *
@@ -88,9 +88,10 @@ export function readReply(
   try {
     const reply = findProblem === undefined ? codec.read(payload) : codec.readUntrusted(payload, HEADROOM);
     const parts = reply as { readonly [property: string]: unknown };
-    const { value, error, lost, whole, frames } = parts;
+    const { value, error, lost, packed, whole, frames } = parts;
     if (typeof lost === "string")
       return { error: new OutcomeUnknown(`The reply of ${printLogical(from)} to ${message} was dropped: ${lost}.`) };
+    if (packed !== undefined && packing !== undefined) return { value: packing.unpack(packed as Uint8Array) };
     if (whole !== undefined && packing !== undefined) {
       const copy = packing.unpack(whole as Uint8Array) as Error;
       if (typeof frames === "string") remoteFrames.set(copy, frames);
@@ -146,9 +147,14 @@ function packWhole(error: Error, { packing }: DeployedAsk): Uint8Array | undefin
   }
 }
 
-function encodeValue({ codec, rules, threadRules }: DeployedAsk, outcome: Outcome, attaches: boolean): Encoded {
+function encodeValue(ask: DeployedAsk, outcome: { readonly value: unknown }, attaches: boolean): Encoded {
+  const { codec, rules, threadRules, packing } = ask;
+  const packs = packing?.isHosted === false && packing.isNeededFor(outcome.value);
   try {
-    return codec.write(outcome, attaches ? threadRules : rules);
+    return codec.write(
+      packs ? { packed: packing.pack(outcome.value, "refuse", rules.admits) } : outcome,
+      attaches ? threadRules : rules,
+    );
   } catch (error) {
     throw error instanceof PayloadTooLarge ? oversizedReply() : error;
   }

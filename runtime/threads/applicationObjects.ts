@@ -13,7 +13,7 @@ import {
 } from "../system/applicationPort.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
-import type { Packing, Wrapped } from "../system/packing.ts";
+import type { Packing } from "../system/packing.ts";
 import type { Ports } from "../system/system.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import { afterMicrotasks } from "../wire/asyncContext.ts";
@@ -92,25 +92,23 @@ export class ApplicationObjects implements ApplicationPort {
     }
   }
 
-  async ask(use: ObjectUse): Promise<Wrapped> {
+  async ask(use: ObjectUse): Promise<unknown> {
     const { target, call } = use;
-    if (call !== undefined) return (await this.#calls.get(call), { data: undefined });
-    const { service, packing } = this.#options;
+    if (call !== undefined) return void (await this.#calls.get(call));
+    const { service } = this.#options;
     const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
-    const data = await this.#call(object, use);
-    // The analysis of hosted code takes the result for plain data, which the codec then requires.
-    return packing.isHosted ? { data } : packing.wrap(data);
+    return this.#call(object, use);
   }
 
   set({ target, path, values }: ObjectUse): void {
-    const owner = follow(this.#held.get(target as number)?.object, path.slice(0, -1));
+    const owner = ownerOf(this.#held.get(target as number)?.object, path);
     const [value] = this.#options.packing.unwrap(values) as readonly unknown[];
     if (hasIdentity(owner)) Reflect.set(owner, path.at(-1) ?? "", value);
   }
 
   #call(object: unknown, { target, path, values }: ObjectUse): unknown {
-    const owner = follow(object, path.slice(0, -1));
-    const method = follow(owner, path.slice(-1));
+    const owner = ownerOf(object, path);
+    const method = path.length === 0 ? object : propertyOf(owner, path[path.length - 1] as string);
     if (typeof method !== "function") {
       const subject = typeof target === "string" ? `The port ${target}` : "The object that the service was given";
       throw new TypeError(`${subject} has no method ${path.join(".")}.`);
@@ -136,8 +134,13 @@ export class ApplicationObjects implements ApplicationPort {
   }
 }
 
-function follow(root: unknown, path: readonly string[]): unknown {
-  return path.reduce((owner, name): unknown => Reflect.get(Object(owner) as object, name), root);
+/** Follows a path up to its last name. */
+function ownerOf(root: unknown, path: readonly string[]): unknown {
+  return path.length > 1 ? path.slice(0, -1).reduce(propertyOf, root) : root;
+}
+
+function propertyOf(owner: unknown, name: string): unknown {
+  return (owner as { readonly [name: string]: unknown } | undefined)?.[name];
 }
 
 function rejectWith(error: unknown): Promise<never> {

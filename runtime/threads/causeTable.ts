@@ -14,11 +14,16 @@ const MOST_SLOTS = 2 ** 26;
 const SWEEP_MILLISECONDS = 100;
 const SLOTS_PER_MILLISECOND = 100;
 
+/** Each access through a view that follows the growth of its memory would call V8's runtime. */
+export function viewOf(memory: SharedArrayBuffer): Int32Array {
+  return new Int32Array(memory, 0, memory.byteLength / Int32Array.BYTES_PER_ELEMENT);
+}
+
 export class CauseTable implements CauseSlots {
   readonly memory = new SharedArrayBuffer(FIRST_SLOTS * Int32Array.BYTES_PER_ELEMENT, {
     maxByteLength: MOST_SLOTS * Int32Array.BYTES_PER_ELEMENT,
   });
-  readonly #holders = new Int32Array(this.memory);
+  #holders = viewOf(this.memory);
   readonly #causes: (Cause | undefined)[] = [];
   readonly #free: number[] = [];
   #used: number[] = [];
@@ -47,7 +52,9 @@ export class CauseTable implements CauseSlots {
 
   #makeRoom(): void {
     this.#sweep();
-    if (this.#free.length < this.#used.length) this.memory.grow(2 * this.memory.byteLength);
+    if (this.#free.length >= this.#used.length) return;
+    this.memory.grow(2 * this.memory.byteLength);
+    this.#holders = viewOf(this.memory);
   }
 
   #sweep(): void {

@@ -2,16 +2,19 @@
 import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Cause } from "../wire/cause.ts";
 import type { CauseSlots } from "../batches/numbering.ts";
+import { viewOf } from "./causeTable.ts";
 
 /** The slots as a worker sees them. */
 export class RemoteCauses implements CauseSlots {
-  readonly holders: Int32Array;
+  holders: Int32Array;
   /** Releases the abandoned holds, such as that of a dropped message, or of a promise that never settles. */
   readonly forgotten = new FinalizationRegistry<number>((slot) => Atomics.sub(this.holders, slot, 1));
+  readonly #memory: SharedArrayBuffer;
   #recent: SlotHold[] = [];
 
   constructor(memory: SharedArrayBuffer) {
-    this.holders = new Int32Array(memory);
+    this.#memory = memory;
+    this.holders = viewOf(memory);
   }
 
   toSlot(cause: Cause): number | undefined {
@@ -19,6 +22,7 @@ export class RemoteCauses implements CauseSlots {
   }
 
   fromSlot(slot: number): Cause {
+    if (slot >= this.holders.length) this.holders = viewOf(this.#memory);
     const hold = new SlotHold(this, slot);
     if (this.#recent.push(hold) === 1) inEmptyContext(() => nextTurn(this.#registerLater));
     return hold;

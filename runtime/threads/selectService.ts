@@ -1,5 +1,4 @@
 import { Packing } from "../system/packing.ts";
-import { classTestsOf } from "../wire/codec/payloadRules.ts";
 import type { RewrittenSystem } from "../system/system.ts";
 
 /** Drops the routes to other roles. The services of a folder are built together, and each starts by itself. */
@@ -11,5 +10,5 @@ export function withRoutesOf(rewritten: RewrittenSystem, roles: readonly string[
 /** Describes a hosted service that `service` starts, in the same way for the application and for each thread. */
 export function selectHosted(rewritten: RewrittenSystem, name: string): RewrittenSystem {
   const { sinks = [], classes = [] } = rewritten.hosted?.[name] ?? {};
-  return { ...withRoutesOf(rewritten, [name]), sinks, packing: new Packing(classes, classTestsOf(rewritten.schema)) };
+  return { ...withRoutesOf(rewritten, [name]), sinks, packing: new Packing(classes, rewritten.schema, true) };
 }

@@ -13,7 +13,7 @@ import { createValidator } from "../schema/findMismatch.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
-import type { Packing, Wrapped } from "../system/packing.ts";
+import type { Packing } from "../system/packing.ts";
 import { evaluateKey, leadingOf, spansKeys } from "../system/plainSystem.ts";
 import { partitionOf } from "../wire/routing/partitionOf.ts";
 import type { ApplicationObjects } from "./applicationObjects.ts";
@@ -92,7 +92,7 @@ export function plainCall(
   withoutDeadline: ServiceCall,
 ): ServiceCall {
   const method = service.methods[name] as PlainMethod;
-  const { parameters, route, result, state } = method;
+  const { parameters, route, state } = method;
   const leading = leadingOf(service, method);
   const keys = spansKeys(method) ? keyOfEach(context.partitions) : undefined;
   const send = (values: readonly unknown[], given: readonly unknown[]): Promise<unknown> => {
@@ -110,13 +110,8 @@ export function plainCall(
     return reply.then((value) => ends.then(() => value));
   };
   const sendAll = sendingHandles(name, parameters, context, send, keys?.length);
-  if (result === undefined && state === undefined) return sendAll;
-  const receive = (reply: unknown): unknown => {
-    const value = result === undefined ? reply : context.packing.unwrap(reply as Wrapped);
-    if (state !== undefined) freezeParts(value, state);
-    return value;
-  };
-  return (...values) => sendAll(...values).then(receive);
+  if (state === undefined) return sendAll;
+  return (...values) => sendAll(...values).then((result) => (freezeParts(result, state), result));
 }
 
 /** Finds a key of each partition. */

@@ -15,7 +15,7 @@ import { LENGTH_BYTES } from "../batches/batchFormat.ts";
 import { type Numbering, numberingOf, type CauseSlots } from "../batches/numbering.ts";
 import { type Peer, PeerAddresses } from "../batches/peerAddresses.ts";
 import { ReceivedBatch, type BatchSource } from "../batches/receivedBatch.ts";
-import { BatchWriter, type BatchAttachments } from "../batches/batchWriter.ts";
+import { BatchWriter, type BatchAttachments, type OnBatch } from "../batches/batchWriter.ts";
 
 export interface ThreadLinksOptions {
   readonly deployment: Deployment;
@@ -111,7 +111,7 @@ export class ThreadLinks {
       const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, ignore, attachments);
       onBatch(batch, chargeOf(frame, batch.size, attachments), thread);
     });
-    return new BatchWriter(this.#numbering, (view, messages, attachments) => {
+    const post: OnBatch = (view, messages, attachments) => {
       backlogs.charge(thread, chargeOf(view, messages, attachments));
       this.#posted++;
       // A view is cloned with all of its buffer.
@@ -120,7 +120,8 @@ export class ThreadLinks {
       // detached buffer, which slows the author's code and its packages.
       port.postMessage((attachments === undefined ? frame : [frame, attachments]) satisfies Posted);
       attachments?.forEach(releaseAttachments);
-    });
+    };
+    return new BatchWriter(this.#numbering, post, true);
   }
 }
 

@@ -35,6 +35,8 @@ export class ThreadServers implements Servers {
   readonly #watch: ChangeWatch;
   readonly #links: ThreadLinks;
   readonly #ports: PortCalls | undefined;
+  /** By the number of an instance. */
+  readonly #isPort: readonly boolean[];
   /** The messages that wait for room, in their order. */
   readonly #withheld = new Map<Message, OnAdmitted>();
   /** Defined while messages have to wait. */
@@ -60,6 +62,7 @@ export class ThreadServers implements Servers {
     this.#watch = watch;
     const instances = serverInstances(deployment);
     this.#ports = openPorts?.({ deployment, instances, log, application, send: (reply) => this.#append(reply) });
+    this.#isPort = deployment.instances.map(({ role }) => roleSchemaOf(deployment.schema, role)?.isPort === true);
     this.#links = new ThreadLinks({
       deployment,
       thread,
@@ -162,19 +165,19 @@ export class ThreadServers implements Servers {
     const ports = this.#ports;
     if (ports === undefined) return this.#options.toClients(messages);
     const isForPort = (index: number): boolean =>
-      roleSchemaOf(this.#options.deployment.schema, messages[index]?.destination.role ?? "")?.isPort === true;
+      index < messages.length && this.#isPort[(messages[index] as Message).destination.number] === true;
     let next = start;
     for (; isForPort(next); next++) this.#callPort(ports, messages[next] as Message);
     let end = next;
     while (end < messages.length && !isForPort(end)) end++;
-    this.#options.toClients(messages.slice(next, end));
+    if (end > next) this.#options.toClients(messages.slice(next, end));
     if (end < messages.length) afterMicrotasks(() => this.#receive(messages, end));
   }
 
   #callPort(ports: PortCalls, message: Message): void {
     const { from, ask: { component = 0, partition = 0 } = {} } = message;
     const asker = this.#options.deployment.roles.get(from.role)?.instances.get(from.id)?.[component]?.[partition];
-    if (asker !== undefined) ports.take(asker, [message]);
+    if (asker !== undefined) ports.call(asker, message);
   }
 
   /** A reply never waits, because the overloaded worker may hold its messages until that very reply arrives. */

@@ -33,6 +33,8 @@ export interface PortCallsOptions {
 export interface PortCalls {
   /** Starts the calls among some messages, and returns the other messages. */
   take(asker: DeployedInstance, messages: readonly Message[]): readonly Message[];
+  /** Starts the call that a message to a port makes. */
+  call(asker: DeployedInstance, message: Message): void;
   /** Disposes of the implementations, and drops later results. */
   close(): Promise<void>;
 }

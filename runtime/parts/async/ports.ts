@@ -85,22 +85,28 @@ export function openPorts(options: PortCallsOptions): PortCalls | undefined {
 class OpenPorts implements PortCalls {
   readonly #options: PortCallsOptions;
   readonly #objects: SharedPorts;
+  readonly #applicationHandlers: DeployedRole["handlers"] | undefined;
   #isClosed = false;
 
   constructor(options: PortCallsOptions) {
     this.#options = options;
+    this.#applicationHandlers = options.deployment.roles.get(APPLICATION_PORT)?.handlers;
     this.#objects = new SharedPorts(options.deployment.system.ports, options.log);
   }
 
   take(asker: DeployedInstance, messages: readonly Message[]): readonly Message[] {
     const others: Message[] = [];
     for (const message of messages) {
-      if (!isPort(this.#options.deployment, message.destination.role)) others.push(message);
-      else if (this.#isClosed) continue;
-      else if (message.ask === undefined) inContextOf(message.cause, () => this.#callApplication(message));
-      else void inContextOf(message.cause, () => this.#answer(asker, message));
+      if (isPort(this.#options.deployment, message.destination.role)) this.call(asker, message);
+      else others.push(message);
     }
     return others;
+  }
+
+  call(asker: DeployedInstance, message: Message): void {
+    if (this.#isClosed) return;
+    if (message.ask === undefined) inContextOf(message.cause, () => this.#callApplication(message));
+    else void inContextOf(message.cause, () => this.#answer(asker, message));
   }
 
   async close(): Promise<void> {
@@ -135,9 +141,8 @@ class OpenPorts implements PortCalls {
   }
 
   #callApplication(message: Message): unknown {
-    const { deployment, application } = this.#options;
-    const payload = deployment.roles.get(APPLICATION_PORT)?.handlers.get(message.handler)?.codec.read(message, false);
-    return application?.[message.handler as keyof ApplicationPort](payload as never);
+    const payload = this.#applicationHandlers?.get(message.handler)?.codec.read(message, false);
+    return this.#options.application?.[message.handler as keyof ApplicationPort](payload as never);
   }
 }
 

@@ -19,7 +19,7 @@ import {
   type HandleRelease,
   type ObjectUse,
 } from "../../system/applicationPort.ts";
-import { Packing, type Wrapped } from "../../system/packing.ts";
+import { Packing } from "../../system/packing.ts";
 import { PORT_NODE } from "../../system/systemNodes.ts";
 import { targetOf } from "../../system/targets.ts";
 import { inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
@@ -38,6 +38,8 @@ interface Received {
   receipts: number;
 }
 
+type Sender = (payload: unknown) => unknown;
+
 export class Callbacks {
   readonly schema: RoleSchema;
   readonly packing: Packing;
@@ -47,6 +49,7 @@ export class Callbacks {
   readonly #methods = new Set<string>();
   readonly #handles = new Map<number, Received>();
   readonly #collected = new FinalizationRegistry<Received | number>((held) => this.#release(held));
+  readonly #senders: { [method in keyof ApplicationPort]?: Sender } = {};
   #released: HandleRelease[] = [];
   #results = 0;
   /** The messages of the constructor. Undefined once the host has started. */
@@ -91,8 +94,7 @@ export class Callbacks {
     path: readonly string[],
     values: readonly unknown[],
   ): PromiseLike<unknown> | undefined {
-    const reply = this.#send("ask", { target, path, values: this.packing.wrap(values) });
-    return (reply as PromiseLike<Wrapped> | undefined)?.then((wrapped) => this.packing.unwrap(wrapped));
+    return this.#send("ask", { target, path, values: this.packing.wrap(values) }) as PromiseLike<unknown> | undefined;
   }
 
   /**
@@ -218,10 +220,17 @@ export class Callbacks {
   }
 
   #send(method: keyof ApplicationPort, payload: unknown): unknown {
+    const { outbox } = this.#host;
+    const send = (this.#senders[method] ??= this.#senderOf(method));
+    return outbox.isOpen ? send(payload) : this.#host.activate(() => send(payload), this.#causeOf());
+  }
+
+  #senderOf(method: keyof ApplicationPort): Sender {
     const { deployment, outbox } = this.#host;
     const port = deployment.roles.get(APPLICATION_PORT);
     const handler = port?.handlers.get(method);
     if (port === undefined || handler === undefined) throw new Error("The build lacks the application's port.");
-    return this.#host.activate(() => outbox.send(targetOf(port, PORT_NODE), handler, payload), this.#causeOf());
+    const target = targetOf(port, PORT_NODE);
+    return (payload) => outbox.send(target, handler, payload);
   }
 }

@@ -9,7 +9,7 @@ import type { ServiceAdapter, ServiceHost, ServicePart } from "../../host/interf
 import { printKey } from "../../host/ownershipError.ts";
 import { findConstant } from "../../state/constants/moduleConstant.ts";
 import { EMITTER } from "../../system/applicationPort.ts";
-import { isPromise, type Method } from "../../system/componentObject.ts";
+import type { Method } from "../../system/componentObject.ts";
 import { MAIN } from "../../system/defaultRouting.ts";
 import { LONGEST_TIMEOUT } from "../../system/lifetime.ts";
 import { describePlain, leadingOf, orderedFields, PART, spansKeys } from "../../system/plainSystem.ts";
@@ -97,17 +97,15 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
     const method = Reflect.get(object, name) as (...values: unknown[]) => unknown;
     const leading = leadingOf(this.#service, described).length;
     const spans = spansKeys(described) && this.#partitions > 1;
-    const packs = described.result === "instances";
     return (...given: unknown[]): unknown => {
       const values = this.argumentsOf(name, given, leading);
       const call = (): unknown => method.apply(object, values);
       const time = given[leading - 1] as number | undefined;
       this.#time = time;
       try {
-        const result = this.native.run(
+        return this.native.run(
           spans ? () => this.#spanning.run(described.route as SpanningRoute, time ?? 0, call) : call,
         );
-        return packs ? this.#packResult(result) : result;
       } finally {
         this.#time = undefined;
       }
@@ -145,11 +143,6 @@ class PlainAdapter implements ServiceAdapter, KeyRules {
     for (const [index, { holdsInstances }] of parameters.entries())
       if (holdsInstances === true) received[index] = this.#callbacks.packing.unpack(received[index] as Uint8Array);
     return received;
-  }
-
-  #packResult(result: unknown): unknown {
-    const pack = (value: unknown): unknown => this.#callbacks.packing.wrap(value);
-    return isPromise(result) ? (result as Promise<unknown>).then(pack) : pack(result);
   }
 
   #redirectSinks(): void {

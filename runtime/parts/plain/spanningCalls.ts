@@ -59,7 +59,7 @@ export class SpanningCalls {
     try {
       const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
       const content = this.#contentOf(route, method);
-      // The codec would turn an object that an entry holds twice into two.
+      // An entry may hold what the method does not read, such as a timer.
       const holdsObjects = route.kind === "gather" && Object.values(content).some(hasObjectValue);
       const wrapped = holdsObjects ? { packed: packing.pack(content, "flatten") } : packing.wrap(content);
       part = { time, content: encodePayload(wrapped, rules) };

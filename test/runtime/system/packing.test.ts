@@ -21,6 +21,14 @@ it("packs only a value that holds an error or an instance of a known class", () 
   expect(forms).toEqual([["data"], ["packed"], ["packed"]]);
 });
 
+it.each([0, 23, 24, 100])("packs a value that holds one object twice, with %i others between", (count) => {
+  const [shared, others] = [{ wins: 0 }, Array.from({ length: count }, () => ({}))];
+  expect([packing.isNeededFor([shared, others]), packing.isNeededFor([shared, others, { shared }])]).toEqual([
+    false,
+    true,
+  ]);
+});
+
 it("keeps prototypes, shared parts and a key called __proto__", () => {
   const money = new Money(5);
   const copy = copyOf({ pair: [money, money], parsed: JSON.parse('{ "__proto__": { "a": 1 } }') as object });

@@ -47,6 +47,11 @@ it("gathers an entry that holds one object twice", async () => {
   expect(await rooms.sumTurns()).toBe(IDS.length);
 });
 
+it("returns a result that holds one object twice", async () => {
+  const { players, turn } = await rooms.deal("hall", 2);
+  expect(players.indexOf(turn)).toBe(2);
+});
+
 it("replies to a call that spans keys after the calls that all its threads have made", async () => {
   const send = jest.fn();
   await Promise.all(IDS.map((id) => rooms.sit(id, "ada", { send })));

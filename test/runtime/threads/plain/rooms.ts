@@ -176,6 +176,11 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
     this.games.set(id, { players: [{ wins: 0 }, player], turn: player });
   }
 
+  @Ask() deal(id: string, players: number): { players: { id: string }[]; turn: { id: string }; summary: Summary } {
+    const turn = { id };
+    return { players: [...Array.from({ length: players }, () => ({ id })), turn], turn, summary: new Summary() };
+  }
+
   @Ask() sumTurns(): number {
     return [...this.games.values()].reduce((sum, game) => sum + game.players.indexOf(game.turn), 0);
   }

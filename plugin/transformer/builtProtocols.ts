@@ -15,6 +15,7 @@ import {
   schemaOfFolder,
   writeEmitted,
 } from "../internal.ts";
+import { recordChecked } from "../link/checkedApplication.ts";
 
 export interface BuiltRole {
   readonly name: string;
@@ -60,12 +61,15 @@ export class BuiltProtocols {
    * @throws ForeignFileError if the output would replace a file that Riven did not write, or that was edited.
    */
   build(folder: string): BuiltProtocol {
+    // A later build may reuse this one, although the application has changed.
+    const [isFirst, begun] = [!this.#known.has(folder), Date.now()];
     const { compiled, inputs } = this.#compile(folder);
     const { root, files, protocol } = compiled;
     const diagnostics = [...compiled.diagnostics, ...this.#verify(compiled)];
     const isWritten = !diagnostics.some(({ severity }) => severity === "error");
     if (isWritten) {
       writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files);
+      if (isFirst && files.length > 0) recordChecked(folder, begun);
     }
     const roles = protocol.roles.flatMap(({ name, file, external }) =>
       external ? [] : [{ name, file: join(root, file) }],

@@ -55,7 +55,7 @@ export interface ProgramJob {
 const PROGRAM_FILE = "worker.mjs";
 
 /** The compiler keeps nearly all that it parses, so a small young generation would only be copied many times. */
-const YOUNG_GENERATION = ["--min-semi-space-size=128", "--max-semi-space-size=128"];
+const YOUNG_GENERATION = "--min-semi-space-size=32";
 
 export interface WorkerProgram {
   readonly module: string | ProgramInMemory;
@@ -159,7 +159,7 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
   const { spawn } = process.getBuiltinModule("node:child_process");
   const { createInterface } = process.getBuiltinModule("node:readline");
   const { text: readText } = process.getBuiltinModule("node:stream/consumers");
-  const child = spawn(process.execPath, [...YOUNG_GENERATION, ...loader, main, JSON.stringify(job)], {
+  const child = spawn(process.execPath, [YOUNG_GENERATION, ...loader, main, JSON.stringify(job)], {
     stdio: ["ignore", "pipe", "pipe"],
     env: withoutPreloads(process.env),
   });

@@ -30,7 +30,12 @@ export function requireComponents({ protocol, services, diagnostics, folder }: C
   if (lines.length > 0)
     throw new UsageError(
       lines.join("\n"),
-      `This command needs a service that a cluster can run. riven build ${path} tests the service on threads.`,
+      [
+        "This command needs a service that a cluster can run. For one on threads:",
+        `  riven check ${path} shows its keys, and how each method is routed.`,
+        `  riven build ${path} tests it.`,
+        "  To measure the gain, put the application under load: once with the service, and once with the plain class.",
+      ].join("\n"),
     );
   const error = diagnostics.find(isError);
   if (error !== undefined)

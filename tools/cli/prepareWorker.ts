@@ -22,6 +22,8 @@ import { linkEarly } from "./linkEarly.ts";
 
 try {
   await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
+  // The application is waiting, and an orderly end would first free the compiler's heap.
+  process.stderr.write("", () => process.exit());
 } catch (error) {
   process.stdout.write(error instanceof Error ? error.message : String(error));
   process.exitCode = 1;

@@ -91,10 +91,10 @@ function comparesOwnValues(facts: ServiceFacts, node: ts.Node): boolean {
     listOf(node, "indexOf"),
     ts.isCallExpression(node) ? constantOf(node.arguments[0]) : undefined,
   ];
-  const finding = found && initializerOf(found);
-  if (list === undefined || finding === undefined || listOf(finding, "find") !== list) return false;
+  const origin = found && initializerOf(found);
+  if (list === undefined || origin === undefined || listOf(origin, "find") !== list) return false;
   // With the index, the callback could choose the second occurrence of one object.
-  return ts.isCallExpression(finding) && takesAtMost(finding.arguments[0], 1);
+  return ts.isCallExpression(origin) && takesAtMost(origin.arguments[0], 1);
 }
 
 export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures, refusals: Refusals): void {

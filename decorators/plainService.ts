@@ -51,8 +51,6 @@ export interface PlainMethod {
   /** Their names are distinct, but need not be the author's. None is a rest parameter. */
   readonly parameters: readonly PlainParameter[];
   readonly route: PlainRoute;
-  /** The result may hold instances of {@link PlainService.classes}. */
-  readonly result?: "instances";
   /** The parts of the result that may stay in the state. Their copies are frozen, because a write to them would be lost. */
   readonly state?: StateParts;
 }

@@ -64,6 +64,12 @@ export function findUnreachableCatches(facts: ServiceFacts): readonly Diagnostic
     return receivers.length === 0 || receivers.some(({ kind }) => kind !== "builtin");
   };
 
+  const isOfHandle = (node: ts.Node): boolean =>
+    facts.pointsTo.heap.effects
+      .get(node)
+      ?.every(({ kind, objects }) => kind !== "send" || [...objects].every((object) => object.kind === "handle")) ===
+    true;
+
   const nodes = new Set(functionsOf(facts).flatMap((code) => nodesIn(code)));
   const unseen = [...nodes].flatMap(guardsAt).flatMap(({ guarded, handler }) => {
     const inside = throwingInto(facts, guarded);
@@ -72,12 +78,14 @@ export function findUnreachableCatches(facts: ServiceFacts): readonly Diagnostic
     // A `try` around one call is meant for that call, although an argument such as `JSON.stringify(state)` may throw too.
     const isOnlyStatement = ts.isBlock(guarded) && guarded.statements.every((statement) => statement === send.parent);
     const isMeantForIt = ts.isBlock(guarded) && (isOnlyStatement || !inside.some(mayThrow));
-    return isMeantForIt || !onlyReports(facts, handler) ? [send] : [];
+    // The application logs a handle's exception, which is all that such a `catch` does. A listener's would end the process.
+    const isReplaced = inside.filter(isOneWay).every(isOfHandle) && !nodesIn(handler).some(ts.isThrowStatement);
+    return (isMeantForIt && !isReplaced) || !onlyReports(facts, handler) ? [send] : [];
   });
   return [...new Set(unseen)].map((send) =>
     createDiagnostic("RVN196", "no `catch` can see the exception of a listener or a handle", spanOf(send, root), {
       label: "this runs later, on the application's thread",
-      help: "move this call out of the `try`. If the `catch` is meant for it, declare the handle's method as returning a promise, and await it; or catch the exception in the application, and call a method of the service from there.",
+      help: "move this call out of the `try`. If the `catch` is meant for it, declare the handle's method as returning a promise, and await it; or catch the exception in the application, and call a method of the service from there. If a log of it is enough, put the handle's call in a `try` of its own, whose `catch` only logs.",
     }),
   );
 }
@@ -116,7 +124,7 @@ function throwingInto(facts: ServiceFacts, root: ts.Node): readonly ts.Node[] {
 
 /**
  * Tests for a handler that only logs, or throws again. It changes no state and makes no result, and the exception that it
- * misses is uncaught in the application, so nothing is lost in silence.
+ * misses is reported in the application, so nothing is lost in silence.
  */
 function onlyReports(facts: ServiceFacts, handler: ts.Node): boolean {
   const next = (node: ts.Node | undefined): boolean => node === undefined || onlyReports(facts, node);

@@ -199,7 +199,7 @@ function describeMethods(
   const describe = ([name, code]: readonly [string, FunctionCode]): readonly [string, PlainMethod] => {
     const returned = memberType(node, name, checker)?.getCallSignatures()[0]?.getReturnType();
     const type = (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
-    const holdsInstances = signatures.checkCopy(
+    signatures.checkCopy(
       type,
       facts.results.get(name) ?? [],
       `the result of \`${name}\``,
@@ -211,7 +211,6 @@ function describeMethods(
       {
         parameters: (parameters.ofMethods.get(name) ?? []).map(({ described }) => described),
         route: routes?.methods.get(name) ?? { kind: "any" },
-        ...(holdsInstances && { result: "instances" }),
         ...(state && { state }),
       },
     ];

@@ -143,11 +143,11 @@ export class ServiceSignatures {
   }
 
   /**
-   * Reports a result or an operand of a send that cannot be copied, and returns whether it holds instances.
+   * Reports a result or an operand of a send that cannot be copied.
    *
    * @param isSent A mutable class without methods then keeps its prototype. In a result it is a record, as on a cluster.
    */
-  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node, isSent = false): boolean {
+  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node, isSent = false): void {
     const declared = this.copying(type);
     const { blocker, classes } =
       declared.blocker !== undefined || isScalar(type)
@@ -159,7 +159,6 @@ export class ServiceSignatures {
         label: `this is or holds ${blocker}`,
         help: "send plain data, or an instance of an exported class whose fields are all `readonly`.",
       });
-    return classes.length > 0;
   }
 
   parametersOf(signature: ts.Signature | undefined): readonly ServiceParameter[] {

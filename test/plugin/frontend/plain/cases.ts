@@ -464,6 +464,15 @@ export const COPIES: Cases = {
     expected: "id, user.id, error RVN196",
     members: receiving("try { peer.send(user.id); } catch { this.counts.delete(user.id); }"),
   },
+  "a `catch` that only logs, between a handle and another": {
+    expected: "id, user.id",
+    members: receiving(`const send = () => { try { peer.send(user.id); } catch (error) { console.error(error); } };
+      try { send(); } catch { this.counts.delete(user.id); }`),
+  },
+  "a `catch` that only throws, around a handle": {
+    expected: "id, (any), error RVN196",
+    members: receiving("try { peer.send(user.id); } catch (cause) { throw new Error('Lost.', { cause }); }"),
+  },
   "a `catch` for a listener": {
     expected: "id, error RVN196",
     base: "EventEmitter",

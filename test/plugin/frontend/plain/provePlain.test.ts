@@ -204,7 +204,6 @@ describe("the description of a service", () => {
         { holdsInstances: true },
         { handle: { "": "void" }, optional: true },
       ],
-      result: "instances",
     });
     expect([methods["entry"]?.state, methods["copy"]?.state]).toEqual([true, [["tags", true]]]);
     expect(classes.map(({ name }) => name)).toEqual(["Money", "Overdrawn"]);
@@ -240,7 +239,6 @@ describe("the description of a service", () => {
   it("keeps a class without methods in a result, and takes it as a record", () => {
     const { methods, classes } = proved("results.ts").service;
     expect(classes).toMatchObject([{ name: "Denied" }]);
-    expect(methods["deny"]?.result).toBe("instances");
     expect(methods["deny"]?.parameters[0]?.holdsInstances).toBeUndefined();
   });
 

@@ -54,8 +54,11 @@ export interface ProgramJob {
 
 const PROGRAM_FILE = "worker.mjs";
 
-/** The compiler keeps nearly all that it parses, so a small young generation would only be copied many times. */
-const YOUNG_GENERATION = "--min-semi-space-size=32";
+/**
+ * The compiler keeps nearly all that it parses, so a small young generation would only be copied many times. It also
+ * ends before V8's top tier has repaid the CPU time that it takes.
+ */
+const V8_FLAGS = ["--min-semi-space-size=32", "--no-turbofan"];
 
 export interface WorkerProgram {
   readonly module: string | ProgramInMemory;
@@ -159,7 +162,7 @@ async function runJob(job: ProgramJob, role: RoleClass, log: Log): Promise<void>
   const { spawn } = process.getBuiltinModule("node:child_process");
   const { createInterface } = process.getBuiltinModule("node:readline");
   const { text: readText } = process.getBuiltinModule("node:stream/consumers");
-  const child = spawn(process.execPath, [YOUNG_GENERATION, ...loader, main, JSON.stringify(job)], {
+  const child = spawn(process.execPath, [...V8_FLAGS, ...loader, main, JSON.stringify(job)], {
     stdio: ["ignore", "pipe", "pipe"],
     env: withoutPreloads(process.env),
   });

@@ -17,7 +17,6 @@ import {
   PROVED_MODULES,
   type ProgramJob,
 } from "../../runtime/threads/index.ts";
-import { tuneV8ForShortRuns } from "../tuneV8.ts";
 import { linkEarly } from "./linkEarly.ts";
 
 try {
@@ -35,7 +34,6 @@ async function prepare(job: ProgramJob): Promise<void> {
     await linkBuild(job, "any");
     return;
   }
-  tuneV8ForShortRuns();
   const [folder, cache] = [dirname(first), dirname(job.outfile)];
   const proved = existsSync(join(cache, PROVED_MODULES.module)) ? job.name : undefined;
   if (await keepWorker(cache, folder, () => requireSharedSettings(folder, proved))) return;

@@ -80,11 +80,12 @@ export function findUnreachableCatches(facts: ServiceFacts): readonly Diagnostic
     const isMeantForIt = ts.isBlock(guarded) && (isOnlyStatement || !inside.some(mayThrow));
     // The application logs a handle's exception, which is all that such a `catch` does. A listener's would end the process.
     const isReplaced = inside.filter(isOneWay).every(isOfHandle) && !nodesIn(handler).some(ts.isThrowStatement);
-    return (isMeantForIt && !isReplaced) || !onlyReports(facts, handler) ? [send] : [];
+    return (isMeantForIt && !isReplaced) || !onlyReports(facts, handler) ? [[send, handler] as const] : [];
   });
-  return [...new Set(unseen)].map((send) =>
+  return [...new Map(unseen)].map(([send, handler]) =>
     createDiagnostic("RVN196", "no `catch` can see the exception of a listener or a handle", spanOf(send, root), {
       label: "this runs later, on the application's thread",
+      related: [{ span: spanOf(handler.getFirstToken() ?? handler, root), message: "this would handle its exception" }],
       help: "move this call out of the `try`. If the `catch` is meant for it, declare the handle's method as returning a promise, and await it; or catch the exception in the application, and call a method of the service from there. If a log of it is enough, put the handle's call in a `try` of its own, whose `catch` only logs.",
     }),
   );

@@ -1,15 +1,18 @@
-/** Generates protocols with one handler whose branches or depth of calls grow with a size. */
+/** Generates protocols whose branches, depth of calls or number of handlers grow with a size. */
 
 export interface Shape {
   readonly name: string;
-  /** The number of branches or levels, in ascending order. */
+  /** The number of branches, levels or handlers, in ascending order. */
   readonly sizes: readonly number[];
   /** Returns the text of `protocol.ts`. */
   readonly source: (size: number) => string;
+  /** The plan keeps the order of messages, so its proof compares every two handlers. */
+  readonly isOrdered?: true;
 }
 
 const BRANCHES = [25, 50, 100, 200];
 const DEPTHS = [5, 10, 20, 30];
+const HANDLERS = [20, 50, 100, 200];
 
 function lines(count: number, line: (i: string, next: string) => string): string {
   return Array.from({ length: count }, (_, i) => line(String(i), String(i + 1))).join("\n");
@@ -57,6 +60,29 @@ private f${String(depth)}(key: string, n: number): void { ${INCREMENT} }`,
   return { name, sizes: DEPTHS, source };
 }
 
+/** Each handler uses several Maps many times under one key, and reports to its client. */
+function manyHandlers(count: number): string {
+  const update = (map: string): string =>
+    `if ((this.m${map}.get(key) ?? 0) < n) this.m${map}.set(key, n); else if (n < 0) this.m${map}.delete(key);`;
+  const handler = (i: string): string => `  @On() request${i}(m: { key: string; n: number }, from: Ref<Client>): void {
+    this.update(m.key, m.n);
+    this.update(m.key, m.n + ${i});
+    from.done({ key: m.key, value: this.m0.get(m.key) ?? 0 });
+  }`;
+  return `import { On, Role, type Ref } from "riven";
+@Role({ external: true }) export abstract class Client {
+  abstract done(m: { key: string; value: number }): void;
+}
+@Role() export class Server {
+${lines(6, (i) => `  private readonly m${i} = new Map<string, number>();`)}
+${lines(count, handler)}
+  private update(key: string, n: number): void {
+${lines(6, update)}
+  }
+}
+`;
+}
+
 export const SHAPES: readonly Shape[] = [
   branches("ifs that assign a variable", (i) => `if (m.n > ${i}) value += ${i};`),
   branches("ifs that write state", (i) => `if (m.n > ${i}) this.counts.set(m.key, (this.counts.get(m.key) ?? 0) + 1);`),
@@ -66,11 +92,14 @@ export const SHAPES: readonly Shape[] = [
   functionChain("functions that call the next twice", (next) => `${next}(n + 1) + ${next}(n + 2)`),
   methodChain("methods that call the next once", (next) => `${next}(key, n + 1);`),
   methodChain("methods that call the next twice", (next) => `${next}(key, n + 1); ${next}(key, n + 2);`),
+  { name: "handlers that share state", sizes: HANDLERS, source: manyHandlers, isOrdered: true },
 ];
 
 /** The plan asks for a proof about every access to the state. */
-export const PLAN = `import { plan } from "riven";
+export function planOf({ isOrdered }: Shape): string {
+  return `import { plan } from "riven";
 import { Server } from "./protocol.ts";
 export default [plan(Server, { main: { by: "key", into: 3 } })];
-export const network = "unordered";
+${isOrdered === true ? "" : 'export const network = "unordered";'}
 `;
+}

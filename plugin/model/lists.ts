@@ -5,8 +5,8 @@ export function distinct<T>(items: readonly T[], isSame: (a: T, b: T) => boolean
 
 /** Keeps the first of the items with each key. */
 export function distinctBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly T[] {
-  const keys = items.map(keyOf);
-  return items.filter((_, i) => keys.indexOf(keys[i] as string) === i);
+  const seen = new Set<string>();
+  return items.filter((item) => seen.size < seen.add(keyOf(item)).size);
 }
 
 export function beginsWith(path: readonly string[], prefix: readonly string[]): boolean {

@@ -218,8 +218,8 @@ export function writtenKey(key: Term): string | undefined {
 /** Tests whether two cells may be the same, or one may enclose the other. Only literal keys are known to differ. */
 export function mayOverlap(a: Cell, b: Cell): boolean {
   const differs = (key: Term, i: number): boolean => {
-    const [name, other] = [key, b.keys[i] ?? key].map(writtenKey);
-    return name !== undefined && other !== undefined && name !== other;
+    const name = writtenKey(key);
+    return name !== undefined && name !== (writtenKey(b.keys[i] ?? key) ?? name);
   };
   return a.field === b.field && !a.keys.some(differs);
 }

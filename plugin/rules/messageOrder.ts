@@ -153,8 +153,11 @@ function forkAtEntry(
   // Keys bring the users of a cell to one partition. Fences order messages at a coordinator, but not replies.
   const isUnfenced = pair.some(({ request }) => request !== undefined) && hops.some(({ at }) => at === "coordinator");
   const staysInOrder = hops.every(({ component, isParked }) => component === hops[0]?.component && isParked !== true);
+  const isSafe = (field?: string): boolean =>
+    staysInOrder && !isUnfenced && !isWrittenDownstream(role, components, field);
+  if (isSafe()) return undefined;
   for (const conflict of conflictsInState(role, ...pair)) {
-    if (staysInOrder && !isUnfenced && !isWrittenDownstream(role, components, conflict.field)) continue;
+    if (isSafe(conflict.field)) continue;
     const fork = findFork(first, second, [...conflict.equalities, ...SAME_SENDER]);
     if (fork !== undefined) return { fork, conflict };
   }

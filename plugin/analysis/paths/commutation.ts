@@ -12,9 +12,11 @@
  *
  *     @On() set(m: { key: string; text: string }) { this.rows.set(m.key, m.text); this.log.noted({ text: m.text }); }
  */
+import { distinct } from "../../model/lists.ts";
+import { cached } from "../../model/lookUp.ts";
 import { effectsIn, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { isSameSpan } from "../../model/span.ts";
-import { mayOverlap, memoise, sameTerm, termsWithin, writtenKey, type Term } from "../../model/term.ts";
+import { mayOverlap, memoise, sameTerm, sameTerms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { isScan, observesOrder } from "../borrowing/observedOrder.ts";
 import { sentAs } from "../dependencies/inferDependencies.ts";
 import { inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
@@ -94,13 +96,15 @@ export function* conflictsOfOutputs(
 
 /** Yields the ways in which two activations may use one cell, with the keys that are then equal. */
 export function* conflictsInState(role: Role, first: ReceivingCode, second: ReceivingCode): Generator<OrderConflict> {
-  const [accesses, others] = [accessesOf(role, first), accessesOf(role, second)];
-  for (const [a, b] of productOf(accesses, others)) {
-    const areBothReads = a.write === undefined && b.write === undefined;
-    if (!mayOverlap(a.cell, b.cell) || areBothReads) continue;
-    const areAlike = a.write === b.write && a.cell.keys.length === b.cell.keys.length;
-    if (areAlike && COMMUTATIVE.has(a.write)) continue;
-    yield { observer: role, field: a.cell.field, equalities: a.cell.keys.map((key, i) => [key, b.cell.keys[i]]) };
+  const others = byField(accessesOf(role, second));
+  for (const a of accessesOf(role, first)) {
+    for (const b of others.get(a.cell.field) ?? []) {
+      const areBothReads = a.write === undefined && b.write === undefined;
+      if (areBothReads || !mayOverlap(a.cell, b.cell)) continue;
+      const areAlike = a.write === b.write && a.cell.keys.length === b.cell.keys.length;
+      if (areAlike && COMMUTATIVE.has(a.write)) continue;
+      yield { observer: role, field: a.cell.field, equalities: a.cell.keys.map((key, i) => [key, b.cell.keys[i]]) };
+    }
   }
   const mayWriteAnything = ({ handler }: ReceivingCode): boolean =>
     inferFootprint(role, handler).opaque.length > 0 || (handler.body?.untracked ?? []).length > 0;
@@ -148,7 +152,22 @@ function isOrderRead(role: Role, field: string, depth: number): boolean {
 function accessesOf(role: Role, target: ReceivingCode): readonly StateAccess[] {
   const { accesses } = inferFootprint(role, target.handler);
   const start = firstEffectOf(target);
-  if (start === 0) return accesses;
+  return cached(suffixesOf(accesses), start, () =>
+    distinct(start === 0 ? accesses : accessesFrom(start, target, accesses), haveSameConflicts),
+  );
+}
+
+/** Every two handlers are compared, so the accesses from each effect onwards are listed only once. */
+const suffixesOf = memoise<Map<number, readonly StateAccess[]>, readonly StateAccess[]>(() => new Map());
+
+const byField = memoise((accesses: readonly StateAccess[]) => Map.groupBy(accesses, ({ cell }) => cell.field));
+
+function haveSameConflicts(a: StateAccess, b: StateAccess): boolean {
+  if (a.write !== b.write || a.cell.field !== b.cell.field) return false;
+  return a.cell.keys === b.cell.keys || sameTerms(a.cell.keys, b.cell.keys);
+}
+
+function accessesFrom(start: number, target: ReceivingCode, accesses: readonly StateAccess[]): readonly StateAccess[] {
   const { effects = [], reads = [] } = target.handler.body ?? {};
   const remaining = [...effects.slice(start), ...reads.filter(({ after = start }) => after >= start)];
   return accesses.filter(({ span }) => remaining.some((later) => isSameSpan(later.span, span)));

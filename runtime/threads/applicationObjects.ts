@@ -94,7 +94,7 @@ export class ApplicationObjects implements ApplicationPort {
 
   async ask(use: ObjectUse): Promise<unknown> {
     const { target, call } = use;
-    if (call !== undefined) return void (await this.#calls.get(call));
+    if (call !== undefined) return this.#calls.get(call)?.then(() => undefined);
     const { service } = this.#options;
     const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
     return this.#call(object, use);

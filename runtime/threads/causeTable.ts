@@ -15,7 +15,7 @@ const SWEEP_MILLISECONDS = 100;
 const SLOTS_PER_MILLISECOND = 100;
 
 /** Each access through a view that follows the growth of its memory would call V8's runtime. */
-export function viewOf(memory: SharedArrayBuffer): Int32Array {
+function viewOf(memory: SharedArrayBuffer): Int32Array {
   return new Int32Array(memory, 0, memory.byteLength / Int32Array.BYTES_PER_ELEMENT);
 }
 

@@ -2,7 +2,6 @@
 import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Cause } from "../wire/cause.ts";
 import type { CauseSlots } from "../batches/numbering.ts";
-import { viewOf } from "./causeTable.ts";
 
 /** The slots as a worker sees them. */
 export class RemoteCauses implements CauseSlots {
@@ -14,7 +13,7 @@ export class RemoteCauses implements CauseSlots {
 
   constructor(memory: SharedArrayBuffer) {
     this.#memory = memory;
-    this.holders = viewOf(memory);
+    this.holders = new Int32Array(memory, 0, 0);
   }
 
   toSlot(cause: Cause): number | undefined {
@@ -22,7 +21,9 @@ export class RemoteCauses implements CauseSlots {
   }
 
   fromSlot(slot: number): Cause {
-    if (slot >= this.holders.length) this.holders = viewOf(this.#memory);
+    // Each access through a view that follows the growth of its memory would call V8's runtime.
+    if (slot >= this.holders.length)
+      this.holders = new Int32Array(this.#memory, 0, this.#memory.byteLength / Int32Array.BYTES_PER_ELEMENT);
     const hold = new SlotHold(this, slot);
     if (this.#recent.push(hold) === 1) inEmptyContext(() => nextTurn(this.#registerLater));
     return hold;

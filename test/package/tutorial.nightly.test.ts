@@ -15,7 +15,13 @@ import { installPackage, OFFLINE, offlineInstall } from "./installPackage.ts";
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-tutorial-")));
 const project = join(scratch, "tutorial");
 const env = { ...OFFLINE, PATH: [dirname(process.execPath), process.env["PATH"]].join(delimiter) };
-const servers: { readonly pid: number; readonly closed: Promise<unknown> }[] = [];
+const servers: Server[] = [];
+
+interface Server {
+  readonly pid: number;
+  readonly closed: Promise<unknown>;
+  readonly prints: (text: string) => Promise<void>;
+}
 
 function run(command: string, output = "", cwd = project): void {
   const { status, stdout } = spawnSync(`${command} 2>&1`, { cwd, env, encoding: "utf8", shell: true });
@@ -29,9 +35,12 @@ function run(command: string, output = "", cwd = project): void {
 /** Starts a command as another terminal would, and returns its output up to the line that shows it to be ready. */
 function serve(command: string, ready: string, cwd = project): Promise<string> {
   const child = spawn(command, { cwd, env, shell: true, detached: true });
-  const server = { pid: Number(child.pid), closed: once(child, "close") };
-  servers.push(server);
   let printed = "";
+  const prints = async (text: string): Promise<void> => {
+    while (!printed.includes(text)) await once(child.stderr, "data");
+  };
+  const server = { pid: Number(child.pid), closed: once(child, "close"), prints };
+  servers.push(server);
   return new Promise((resolve, reject) => {
     child.stderr.on("data", (bytes: Buffer) => {
       printed += bytes.toString();
@@ -74,7 +83,7 @@ test("produces the output that the tutorial shows, starting in an empty folder",
   run("npx tsc");
 });
 
-test("riven up refuses a second start, and leaves no process behind when it or a server is killed", async () => {
+test("riven up refuses a second start, leaves no process behind when it is killed, and restarts a server that is", async () => {
   const UP = "npx riven up";
   await serve(UP, "Ctrl-C");
   run(UP, "error: The cluster in .riven-local is still running.");
@@ -82,7 +91,8 @@ test("riven up refuses a second start, and leaves no process behind when it or a
   // This start would be refused too, if a process had survived.
   const pid = /accounts-1-main-1 +(\d+)/.exec(await serve(UP, "Ctrl-C"))?.[1];
   process.kill(Number(pid), "SIGKILL");
-  expect(await servers[0]?.closed).toEqual([2, null]);
+  await servers[0]?.prints("accounts-1-main-1 has started again");
+  await stopServers();
   expect(existsSync(join(project, ".riven-local"))).toBe(false);
 });
 

@@ -15,6 +15,7 @@ test("measures the capacity of a protocol over TLS", () => {
     const { status, stdout: out, stderr } = spawnSync(process.execPath, argv, { encoding: "utf8" });
     expect(status === 0 ? "" : out + stderr).toBe("");
     expect(out).toMatch(/^as written +1 +[1-9]\d* +1\.00 +Notary\/.*\n2 partitions +2 +[1-9]\d* +\d+\.\d\d +Notary\//m);
+    expect(stderr).toMatch(/A first estimate.*\n\n.*\nas written +1\.0 +Notary\/.*\n2 partitions +\d+\.\d +Notary\//);
     expect(out).toContain("there is no direct call to compare them with");
     expect(out).toContain("The transport was TLS on loopback.");
     expect(readFileSync(join(results.path, "README.md"), "utf8")).toContain("| 2 partitions | 2 |");

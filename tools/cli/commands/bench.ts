@@ -98,6 +98,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
       command: describeCommand(relative(io.cwd, path), options),
       log: (line) => io.err(`${line}\n`),
       progress,
+      onEstimate: (text) => io.err(`${text}\n\n`),
       save: (soFar) => {
         writeResult(partial, soFar);
       },

@@ -20,12 +20,15 @@ interface UpCommandOptions extends ProgramCommandOptions {
 }
 
 const DIRECTORY = ".riven-local";
+/** Long enough for the timeouts of most protocols to notice the loss, and for a reader to see a failover. */
+const PAUSE_SECONDS = 5;
 
 export function declare(command: RivenCommand): void {
   withProgramOptions(command)
     .description(
       "Runs each instance as a process on this machine until Ctrl-C, so that an application can connect. The " +
-        `cluster file, the certificates and the data are in ${DIRECTORY}, which is deleted afterwards.`,
+        `cluster file, the certificates and the data are in ${DIRECTORY}, which is deleted afterwards. ` +
+        `A process that dies starts again after ${String(PAUSE_SECONDS)} seconds, and the others keep running.`,
     )
     .option(
       "--relay <port>",
@@ -91,6 +94,7 @@ async function serveClients(
     "The cluster is ready. Press Ctrl-C to stop it.",
   ];
   const log = (line: string): void => io.err(`${line}\n`);
+  cluster.supervise(PAUSE_SECONDS);
   log(lines.join("\n"));
   const ended = cluster.unlessFailed(interrupted);
   if (relayPort !== undefined) {

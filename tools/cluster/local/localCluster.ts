@@ -48,7 +48,7 @@ export interface LocalOptions {
   readonly insecureLoopback?: boolean | undefined;
 }
 
-/** The processes of a cluster, as children of this one. The cluster fails when one of them ends by itself. */
+/** The processes of a cluster, as children of this one. The cluster fails when one of them ends by itself, unless it is supervised. */
 export class LocalCluster {
   readonly file: ClusterFile;
   /** The parent of the data directories. */
@@ -60,6 +60,8 @@ export class LocalCluster {
   readonly #failure = Promise.withResolvers<never>();
   /** While the processes end, they would report the loss of each other. */
   #isStopped = false;
+  /** Defined while the cluster is supervised. */
+  #pauseSeconds: number | undefined;
 
   private constructor(options: LocalOptions, file: ClusterFile, authority: Authority) {
     this.file = file;
@@ -111,6 +113,11 @@ export class LocalCluster {
         throw new Error(`The cluster did not start:\n${problem ?? renderStatuses(statuses)}`);
       await elapse(200);
     }
+  }
+
+  /** From now on, a process that ends by itself is started again after a pause, with its data. The others keep running. */
+  supervise(pauseSeconds: number): void {
+    this.#pauseSeconds = pauseSeconds;
   }
 
   pidOf(name: string): number | undefined {
@@ -167,8 +174,18 @@ export class LocalCluster {
       if (this.#children.get(name) !== child) return;
       this.#children.delete(name);
       const how = signal === null ? `with exit code ${String(code)}` : `by ${signal}`;
-      this.#failure.reject(new Error(`${name} has ended ${how}, so the cluster was stopped.`));
+      const seconds = this.#pauseSeconds;
+      if (seconds === undefined)
+        return this.#failure.reject(new Error(`${name} has ended ${how}, so the cluster was stopped.`));
+      log(`${name} has ended ${how}. It starts again in ${String(seconds)} seconds.`);
+      setTimeout(() => this.#restart(name), seconds * 1000).unref();
     });
+  }
+
+  #restart(name: string): void {
+    if (this.#isStopped || this.#children.has(name)) return;
+    this.#fork(name);
+    this.#options.log(`${name} has started again, with the pid ${String(this.pidOf(name))}.`);
   }
 }
 

@@ -5,6 +5,7 @@ import { countComponents } from "../../cluster/load/runResult.ts";
 import { measureCapacity, type CapacityOptions } from "./capacity.ts";
 import { compareThreads } from "./compareThreads.ts";
 import type { Contender } from "./contenders.ts";
+import { estimateSpeedup } from "./firstEstimate.ts";
 import { measureIdleLatency, type LatencyOptions } from "./idleLatency.ts";
 import { describeMachine } from "./machine.ts";
 import type { Capacity, Comparison, ContenderSummary, IdleLatency, ThreadComparison } from "./result.ts";
@@ -18,6 +19,8 @@ export interface CompareOptions extends Omit<CapacityOptions, "signal" | "save">
   readonly skipsLatency?: boolean;
   /** The command line to record in the result. */
   readonly command: string;
+  /** Receives the text of a quick estimate, before any measurement. */
+  readonly onEstimate?: (text: string) => void;
   /** Receives the results so far, after every measurement and at the end. */
   readonly save: (comparison: Comparison) => void;
   /**
@@ -57,6 +60,10 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
   let problem: string | null = null;
   try {
     const { signal } = interruption;
+    if (options.onEstimate !== undefined && contenders.length > 0) {
+      const estimate = await estimateSpeedup({ ...options, signal }).finally(() => signals.throwIfAny());
+      if (estimate !== undefined) options.onEstimate(estimate);
+    }
     if (options.onThreads !== undefined)
       threads = await compareThreads(options.onThreads, { ...options, signal }).finally(() => signals.throwIfAny());
     if (contenders.length > 0)

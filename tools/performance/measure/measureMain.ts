@@ -15,7 +15,7 @@ import { calibrate } from "./calibrate.ts";
 import { callDirectly, callOnThreads, recordCalls, timeMethods } from "./calls.ts";
 import { nodeOn } from "./cores.ts";
 import type { Configuration, Job, Report, Results, Workload } from "./measurements.ts";
-import { record } from "./record.ts";
+import { findBusiest, record } from "./record.ts";
 import { readTraffic } from "./recording.ts";
 import { replay, type Partners } from "./replay.ts";
 import { StandIns } from "./standIns.ts";
@@ -69,6 +69,8 @@ async function perform(job: Job, program: Program, deployed: () => Deployment): 
         calibration: await calibrate(),
         hasGeneratedClients: program.system.generated !== undefined,
       };
+    case "trial":
+      return findBusiest(deployed());
     case "record":
       return record(deployed(), job, (progress) => report({ progress }));
     case "calls":

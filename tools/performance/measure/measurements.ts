@@ -36,6 +36,7 @@ export interface Configuration {
 
 export type Job = { readonly workload: Workload } & (
   | { readonly kind: "profile" }
+  | ({ readonly kind: "trial" } & Configuration)
   | ({ readonly kind: "record" } & Configuration & RecordOptions)
   | ({ readonly kind: "replay" } & Configuration & ReplayOptions)
   | ({ readonly kind: "calls" } & CallOptions)
@@ -82,6 +83,12 @@ export interface TimedCalls {
   readonly firstFailure: string | null;
 }
 
+/** The instance whose handlers took longest in a short run, without a transport or a disk. */
+export interface BusiestInstance {
+  readonly name: string;
+  readonly microseconds: number;
+}
+
 export interface RecordOptions {
   /** An upper limit. A short recording has fewer commands in flight. */
   readonly inFlight: number;
@@ -105,6 +112,7 @@ export interface ReplayOptions {
 
 export interface Results {
   readonly profile: Profile;
+  readonly trial: BusiestInstance;
   readonly record: Recordings;
   readonly replay: Replay;
   readonly calls: CallRecording;

@@ -49,6 +49,7 @@ interface RunOptions {
 const FLAGS: { readonly [Kind in Job["kind"]]: readonly string[] } = {
   // Work on other threads would not be charged to the handlers that cause it, and would lag on a busy machine.
   profile: ["--single-threaded", "--no-memory-reducer"],
+  trial: [],
   record: [],
   replay: ["--no-memory-reducer"],
   calls: [],

@@ -1,8 +1,14 @@
 /** Runs a whole system in one process, and records the inputs of the busiest instance of each component. */
 import { join } from "node:path";
-import { type DeployedInstance, type Deployment, identityOf, printInstance } from "../../../runtime/index.ts";
+import {
+  type DeployedInstance,
+  type Deployment,
+  identityOf,
+  printInstance,
+  serverInstances,
+} from "../../../runtime/index.ts";
 import { sum } from "../../collections.ts";
-import type { RecordOptions, Recordings } from "./measurements.ts";
+import type { BusiestInstance, RecordOptions, Recordings } from "./measurements.ts";
 import { Recorder } from "./recording.ts";
 import type { Station } from "./station.ts";
 import { describeFailures, inFlightOf, steadyRun, WINDOWS } from "./steadyRun.ts";
@@ -15,7 +21,7 @@ const MOST_COMMANDS = 2_000_000;
  * Trial runs grow by this factor, until one takes this many seconds, or this share of the time for the recording. Cold
  * code is several times as slow, so a shorter trial would leave most of that time unused.
  */
-const TRIAL = { growth: 4, seconds: 2, share: 0.25 };
+const TRIAL = { growth: 4, seconds: 2, share: 0.25, firstSeconds: 0.75 };
 /** An instance with less than this share of the busiest one's time cannot be the slowest, even with its sockets. */
 const NEGLIGIBLE = 0.01;
 
@@ -33,9 +39,8 @@ interface Trial {
 
 export function record(deployment: Deployment, options: RecordOptions, progress: (text: string) => void): Recordings {
   const trial = tryOut(deployment, options.seconds);
-  const servers = deployment.instances.filter(({ role }) => deployment.roles.get(role)?.external !== true);
-  const busiestFirst = servers.toSorted((a, b) => trial.timeOf(b) - trial.timeOf(a));
-  const highest = Math.max(...servers.map(trial.timeOf));
+  const busiestFirst = rank(deployment, trial);
+  const highest = Math.max(...busiestFirst.map(trial.timeOf));
   const chosen = busiestFirst
     .filter(
       (one) => one === busiestFirst.find(({ role, component }) => role === one.role && component === one.component),
@@ -77,6 +82,17 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
     problem: describeFailures(run),
     failedShare: run.failedShare,
   };
+}
+
+/** Takes a few seconds, so that a benchmark can begin with an estimate. */
+export function findBusiest(deployment: Deployment): BusiestInstance {
+  const trial = tryOut(deployment, TRIAL.firstSeconds / TRIAL.share);
+  const [busiest] = rank(deployment, trial) as [DeployedInstance];
+  return { name: printInstance(busiest), microseconds: trial.timeOf(busiest) };
+}
+
+function rank(deployment: Deployment, { timeOf }: Trial): readonly DeployedInstance[] {
+  return serverInstances(deployment).toSorted((a, b) => timeOf(b) - timeOf(a));
 }
 
 /** Finds out what a command costs. The short runs also make V8 optimise the code for the long one. */

@@ -23,6 +23,7 @@ import { checkComputedNaN } from "./rules/computedNaN.ts";
 import { refuseApplicationCalls } from "./rules/applicationCalls.ts";
 import { refuseReordering } from "./rules/messageOrder.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
+import { independentOf, obscuresMessages } from "./planner/independentErrors.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
 import { speakOfServices } from "./planner/speakOfServices.ts";
 import { warnOfReordering } from "./warnOfReordering.ts";
@@ -72,14 +73,17 @@ function runChecks(open: OpenProject, { protocol, language, requested, applied }
     ...diagnoseServicePredictors(open),
     ...reviewPlans(protocol, plans, applied).filter((refusal) => !isConsequence(refusal)),
   ];
-  const isRefused = [...language, ...requested.diagnostics, ...applied.diagnostics].some(isError);
-  if (isRefused) return diagnostics;
-  const all = [
-    ...diagnostics,
+  const ofRewrite = (): readonly Diagnostic[] => [
     ...checkRewrite(protocol, plans, rewrite),
     ...checkComputedNaN(protocol, rewrite),
-    ...warnOfReordering(open, protocol, plans, rewrite),
   ];
+  const errors = [...language, ...requested.diagnostics, ...applied.diagnostics].filter(isError);
+  if (errors.length > 0) {
+    // An unreadable plan may hide a declaration, and a type error a message.
+    const obscuresAll = requested.diagnostics.some(isError) || errors.some(obscuresMessages);
+    return obscuresAll ? diagnostics : [...diagnostics, ...independentOf(protocol, plans, errors, ofRewrite())];
+  }
+  const all = [...diagnostics, ...ofRewrite(), ...warnOfReordering(open, protocol, plans, rewrite)];
   // Another error may concern the opaque code, and the senders are known once the author has replaced that.
   return all.some(isError) ? all : [...all, ...refuseUnknownSenders(open, protocol)];
 }

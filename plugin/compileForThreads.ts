@@ -9,6 +9,7 @@ import { emptyResult, type CompileResult } from "./compileResult.ts";
 import { diagnoseServicePredictors } from "./compileServicePredictors.ts";
 import { isError, type Diagnostic } from "./diagnostics/diagnostic.ts";
 import { describeRecords } from "./emit/inputClasses.ts";
+import { checkRootDir } from "./frontend/checkRootDir.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { provePlain } from "./frontend/plain/provePlain.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
@@ -46,11 +47,11 @@ export function compileForThreads(open: OpenProject, options: CompileOptions = {
 export function withOutputForThreads(open: OpenProject, result: CompileResult, options: CompileOptions): CompileResult {
   const proved = provedAmong(result.services);
   if (proved.length === 0) return withOutput(open, result, options);
-  if (result.diagnostics.some(isError)) return result;
-  const settings = checkPackageSettings(open);
+  if (result.isUnreadable) return result;
+  const ofProject = [...checkRootDir(open), ...checkPackageSettings(open)];
   const complete =
-    settings.length > 0
-      ? { ...result, diagnostics: settings }
+    ofProject.length > 0 || result.diagnostics.some(isError)
+      ? { ...result, diagnostics: ofProject }
       : emitOutput(result.protocol.roles.length === 0 ? open : withoutServices(open, proved), result, options);
   return { ...complete, diagnostics: withoutRepeats([...result.diagnostics, ...complete.diagnostics]) };
 }

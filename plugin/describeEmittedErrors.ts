@@ -23,7 +23,7 @@ function describeEmittedError({ code, message, original, emitted }: EmittedError
   return code === undefined
     ? createDiagnostic("RVN430", `internal error: ${subject} would not match its proof`, original ?? emitted, {
         label: message,
-        help: "report this bug in Riven, and remove the step from the plan until it is fixed.",
+        help: "report this bug in Riven. Until it is fixed, write the marked code in another way.",
       })
     : createDiagnostic("RVN430", `${subject} would not type-check`, original ?? emitted, {
         label: `${message} (TS${String(code)})`,

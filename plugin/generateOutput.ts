@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
-import { EmissionError } from "./emit/emissionError.ts";
+import { emissionErrorsIn } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import { emitManifest, identifyInputs, runsUnlistedCode } from "./emit/emitManifest.ts";
 import { emitThreadsOnly } from "./emit/emitServices.ts";
@@ -22,8 +22,10 @@ import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { OUTPUT_FOLDER } from "./loader/findSources.ts";
 import type { Rewrite } from "./model/component.ts";
+import { distinctBy } from "./model/lists.ts";
 import type { Protocol } from "./model/protocol.ts";
 import { provedAmong, type ProvedService } from "./model/serviceVerdict.ts";
+import { keyOf } from "./model/span.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { isForced, timer, type CompileOptions } from "./compileOptions.ts";
 import type { CompileResult } from "./compileResult.ts";
@@ -68,8 +70,10 @@ function reportingErrors(run: () => Emitted): Emitted {
   try {
     return run();
   } catch (error) {
-    if (!(error instanceof EmissionError)) throw error;
-    return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };
+    // Several components may need the same code.
+    const errors = distinctBy(emissionErrorsIn(error), ({ span }) => keyOf(span));
+    const diagnostics = errors.map(({ message, span, details }) => createDiagnostic("RVN431", message, span, details));
+    return { files: [], diagnostics };
   }
 }
 

@@ -41,6 +41,7 @@ export { checkPackageSettings } from "./frontend/settings/checkPackageSettings.t
 export {
   compilerOptionsIn,
   hasRoles,
+  protocolsBelow,
   openForNode,
   openProject,
   rootOfDiagnostics,

@@ -4,7 +4,9 @@
  */
 import { inferRewrites } from "./planner/inferRewrites.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
+import { UnfinishedInitialisation } from "./core/interpreter/unfinishedInitialisation.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
+import { checkRootDir } from "./frontend/checkRootDir.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { explainExceededLimit } from "./frontend/explainExceededLimit.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
@@ -15,7 +17,7 @@ import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
 import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
 import { analysedRoles } from "./frontend/syntax/riven/roleDeclarations.ts";
-import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
+import { validateDeclarations, validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import { withWrittenPredictors } from "./planner/addFronts.ts";
 import { applyWrittenPlans } from "./planner/applyPlans.ts";
@@ -55,13 +57,13 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
 /** Checks the application, and runs the passes `emitComponents` and `checkEmitted`, unless the result has an error. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   if (!isForced(options)) {
-    if (result.diagnostics.some(isError)) return result;
+    if (result.isUnreadable) return result;
     // Riven's own diagnostics about a plan say more than TypeScript's, so those come last.
-    const inPlan = open.plan === undefined ? [] : firstTypeErrors(open, [open.plan.compilerNode]);
-    if (inPlan.length > 0) return { ...result, diagnostics: [...result.diagnostics, ...inPlan] };
+    const plan = result.diagnostics.some(isError) ? undefined : open.plan;
+    const inPlan = plan === undefined ? [] : firstTypeErrors(open, [plan.compilerNode]);
     // This reads the whole application, which is too slow for each keystroke.
-    const settings = checkPackageSettings(open);
-    if (settings.length > 0) return { ...result, diagnostics: [...result.diagnostics, ...settings] };
+    const diagnostics = [...result.diagnostics, ...inPlan, ...checkRootDir(open), ...checkPackageSettings(open)];
+    if (diagnostics.some(isError)) return { ...result, diagnostics };
   }
   return emitOutput(open, result, options);
 }
@@ -88,9 +90,21 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
   } catch (error) {
     const cause = explainExceededLimit(open, error);
     if (cause === undefined) throw error;
-    return { ...emptyResult(open.folder, [cause]), root: open.root, isUnreadable: true };
+    const others = error instanceof UnfinishedInitialisation ? errorsWithoutAnalysis(open) : [];
+    return { ...emptyResult(open.folder, [cause, ...others]), root: open.root, isUnreadable: true };
   }
   return options.fixes === true ? withFixes(open, result, options) : result;
+}
+
+function errorsWithoutAnalysis(open: OpenProject): readonly Diagnostic[] {
+  const declared = validateDeclarations(open).filter(isError);
+  try {
+    return [...declared, ...readPlans(open, analysedRoles(open)).diagnostics.filter(isError)];
+  } catch (error) {
+    // A plan with a key function needs the analysis.
+    if (error instanceof UnfinishedInitialisation) return declared;
+    throw error;
+  }
 }
 
 /** Searches for fixes for the diagnostics of a result, and attaches those that work. */

@@ -80,7 +80,7 @@ const entries = {
     name: "module-state",
     severity: "error",
     label: "this variable exists once per process",
-    help: "store the value in a private field, and share it through messages.",
+    help: "store the value in a private field, or pass it to the handlers that need it.",
   },
   RVN109: {
     name: "hash-private",
@@ -192,7 +192,7 @@ const entries = {
     name: "error-disabled",
     severity: "error",
     label: "only warnings and hints can be disabled",
-    help: "remove the code from the comment, then fix the error or drop the step from the plan.",
+    help: "remove the code from the comment, and fix the error.",
   },
   RVN151: {
     name: "invalid-disabling-comment",
@@ -675,7 +675,7 @@ const entries = {
     name: "mixed-durability",
     severity: "error",
     label: "this field is volatile",
-    help: "make all state of the component durable, or move the volatile state to another component.",
+    help: "make all of this state durable, or move the volatile state to another component or service.",
   },
   RVN337: {
     name: "throw-depends-on-entries",
@@ -693,7 +693,7 @@ const entries = {
     name: "initial-entries",
     severity: "error",
     label: "every partition would start with these entries",
-    help: "start with an empty collection and add the entries through messages.",
+    help: "start with an empty collection and add the entries in handlers.",
   },
   RVN350: {
     name: "frequent-replicated-handler",
@@ -795,13 +795,13 @@ const entries = {
     name: "cannot-emit",
     severity: "error",
     label: "cannot generate a component from this code",
-    help: "simplify this code, or remove the step from the plan.",
+    help: "simplify this code.",
   },
   RVN432: {
     name: "counterexample",
     severity: "error",
     label: "the verifier found a counterexample for this plan",
-    help: "if these handlers rely on `pure`, `injective` or `@Determines`, correct the declaration that is false. If none is, remove the step from the plan, and please report a bug.",
+    help: "if these handlers rely on `pure`, `injective` or `@Determines`, correct the declaration that is false. If none is, please report a bug.",
   },
   RVN433: {
     name: "unstable-routing",
@@ -819,7 +819,7 @@ const entries = {
     name: "not-verified",
     severity: "warning",
     label: "this plan is not fully verified",
-    help: "correct what the note reports. If a constructor lacks arguments, give its parameters defaults, or supply them in `run.ts`. If a logger made a call, wrap it in `sink`, and create it in a module, not in a constructor.",
+    help: "correct what the note reports. If a constructor lacks arguments, give its parameters defaults, or supply them in the `run.ts` of a protocol. If a logger made a call, wrap it in `sink`, and create it in a module, not in a constructor.",
   },
   RVN436: {
     name: "verifier-failed",

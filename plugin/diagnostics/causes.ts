@@ -1,7 +1,7 @@
 /** One problem gets one diagnostic: that of its cause, and not those of the code that it has made opaque. */
 import { overlap } from "../model/span.ts";
 import { catalog, type Reach } from "./catalog.ts";
-import { type Diagnostic, isError } from "./diagnostic.ts";
+import { type Diagnostic, isError, placesOf } from "./diagnostic.ts";
 
 /** Tells how far the construct that a diagnostic reports makes code opaque. */
 export function reachOf({ code, severity }: Diagnostic): Reach | undefined {
@@ -13,6 +13,6 @@ export function followsFrom(violations: readonly Diagnostic[], refusal: Diagnost
   const isCause = (violation: Diagnostic): boolean =>
     reachOf(violation) === "everything" ||
     reachOf(violation) === "uses" ||
-    [refusal, ...refusal.related].some(({ span }) => overlap(span, violation.span));
+    placesOf(refusal).some(({ span }) => placesOf(violation).some((place) => overlap(span, place.span)));
   return catalog[refusal.code].reportsOpacity === true && violations.filter(isError).some(isCause);
 }

@@ -13,6 +13,33 @@ export class EmissionError extends Error {
   }
 }
 
+/** Maps all items, also after one has failed. It then throws the errors of all, in an `AggregateError`. */
+export function emitEach<Item, Result>(items: readonly Item[], emit: (item: Item) => Result): Result[] {
+  const errors: EmissionError[] = [];
+  const results = items.flatMap((item) => {
+    try {
+      return [emit(item)];
+    } catch (error) {
+      errors.push(...emissionErrorsIn(error));
+      return [];
+    }
+  });
+  throwAll(errors);
+  return results;
+}
+
+export function throwAll(errors: readonly EmissionError[]): void {
+  const [first, second] = errors;
+  if (first !== undefined) throw second === undefined ? first : new AggregateError(errors, first.message);
+}
+
+/** Lists the errors that an exception of the emitter stands for, and rethrows any other exception. */
+export function emissionErrorsIn(thrown: unknown): readonly EmissionError[] {
+  if (thrown instanceof AggregateError) return thrown.errors.flatMap(emissionErrorsIn);
+  if (thrown instanceof EmissionError) return [thrown];
+  throw thrown;
+}
+
 export function roleNotExported(name: string, span: Span): EmissionError {
   return new EmissionError(`role \`${name}\` is not exported`, span, {
     label: "generated code must import this class",

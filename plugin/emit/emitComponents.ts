@@ -13,6 +13,7 @@ import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
+import { emitEach, throwAll } from "./emissionError.ts";
 import { emitServices, hiddenFromApplication, unprotectedFromApplication } from "./emitServices.ts";
 import { classesOf } from "../frontend/read/classesOf.ts";
 import { readServiceConstants } from "../frontend/schema/serviceConstants.ts";
@@ -69,11 +70,11 @@ export function emitComponents(
   const context = { folder, ending, viaPackage, sources, loading: analysis.loading };
   const roleClasses = classRoles(protocol).map((role) => sources.classOf(role));
   const graph = new ModuleGraph(sources, roleClasses, analysis.loading);
-  const selections = withoutFronts(rewrite).roles.flatMap((rewritten) => {
+  const selections = emitEach(withoutFronts(rewrite).roles, (rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || role.external || !isRewritten(rewritten)) return [];
     const identities = analysis.identitiesOf(sources.classOf(role));
-    return rewritten.components.map((component) => {
+    return emitEach(rewritten.components, (component) => {
       const selected = selectCode(role, rewritten, component, sources, identities);
       if (options.isProven !== false) {
         assertKnownBases({ role, component, selected, sources });
@@ -82,8 +83,8 @@ export function emitComponents(
       }
       return { role, component, identities, selected };
     });
-  });
-  const components = selections.map((selection) => emitComponent({ ...selection, ...context, graph, classes }));
+  }).flat();
+  const components = emitEach(selections, (selection) => emitComponent({ ...selection, ...context, graph, classes }));
   const fronts = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     const front = rewritten.components.find(({ ahead }) => ahead !== undefined);
@@ -96,13 +97,11 @@ export function emitComponents(
     new Set(role.fields.map(({ name }) => name));
   const readByPure = selections.flatMap(({ role }) => role.pureInputs ?? []).flatMap(({ compared }) => compared);
   const services = classRoles(protocol).filter(({ isService }) => isService);
-  const readAsWritten = services
+  const ofServices = services
     .filter((service) => !selections.some(({ role }) => role.name === service.name))
-    .map((service) => readServiceConstants(open, sources.classOf(service)))
-    .flatMap(({ compared, unprotected }) => {
-      if (unprotected !== undefined) throw unprotectedFromApplication(unprotected);
-      return compared;
-    });
+    .map((service) => readServiceConstants(open, sources.classOf(service)));
+  throwAll(ofServices.flatMap(({ unprotected }) => unprotected).map(unprotectedFromApplication));
+  const readAsWritten = ofServices.flatMap(({ compared }) => compared);
   // Without a rewritten role, no proof relies on a constant. But a service runs on other threads than its application.
   const needsConstants = selections.length > 0 || services.length > 0;
   const constants = needsConstants ? analysis.constants([...readByPure, ...readAsWritten]) : [];
@@ -118,8 +117,8 @@ export function emitComponents(
   const hasServices = options.schema !== undefined && services.length > 0;
   const emitForServices = (): EmittedFile => {
     const errors = new Map([...classesOf(open)].filter(([name]) => options.schema?.errors?.includes(name)));
-    const hidden = constants.find((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
-    if (hidden !== undefined) throw hiddenFromApplication(hidden, context);
+    const hidden = constants.filter((constant) => !constant.isExported && analysis.dependsOnApplication(constant));
+    throwAll(hidden.map((constant) => hiddenFromApplication(constant, context)));
     const exported = constants.filter(({ isExported }) => isExported);
     const plain = { services: options.plain ?? [], root: open.root };
     return emitServices(protocol, { constants: exported, errors, inputs, plain, hosted }, context);

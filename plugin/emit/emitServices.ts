@@ -8,7 +8,7 @@ import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import type { ModuleExport } from "../model/plainVerdict.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { ProvedService } from "../model/serviceVerdict.ts";
-import type { Span } from "../model/span.ts";
+import type { Unprotected } from "../frontend/schema/serviceConstants.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printOriginals } from "./emitConstants.ts";
 import { printHosted } from "./emitHosted.ts";
@@ -196,8 +196,8 @@ export function hiddenFromApplication(
   });
 }
 
-export function unprotectedFromApplication(declaration: Span): EmissionError {
-  return new EmissionError("the service would not see the application's changes to this object", declaration, {
+export function unprotectedFromApplication({ name, span }: Unprotected): EmissionError {
+  return new EmissionError(`the service would not see the application's changes to \`${name}\``, span, {
     label: "each thread has its own, and Riven cannot freeze it",
     help: "create it in a field of the service, or let only the service's class name it. Wrap a logger in `sink`, and a function that only reads it in `pure`.",
   });

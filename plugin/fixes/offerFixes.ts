@@ -5,6 +5,7 @@ import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf } from "../frontend/project/withEdits.ts";
 import { localsAt } from "../frontend/localsAt.ts";
 import { loopBodyAt } from "../frontend/loopBodyAt.ts";
+import { deepCopiesAt } from "../frontend/sharedDefaults.ts";
 import type { FixContext } from "./candidate.ts";
 import { fixChecker, type Compile, editChecker } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";
@@ -67,6 +68,7 @@ export function offerFixes(
     texts: textsOf(open),
     localsAt: (span) => localsAt(open, span),
     loopBodyAt: (loop) => loopBodyAt(open, loop),
+    deepCopiesAt: (span) => deepCopiesAt(open, span),
   };
   const proposed = diagnostics.map((diagnostic) =>
     isSelected(diagnostic) ? proposeFixes(diagnostic, context).map((fix) => withLineEndings(fix, context.texts)) : [],

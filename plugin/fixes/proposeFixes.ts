@@ -4,6 +4,7 @@ import type { FixContext, Proposer } from "./candidate.ts";
 import { addColumn } from "./addColumn.ts";
 import { catchForEachKey } from "./catchForEachKey.ts";
 import { changeMoves } from "./changeMoves.ts";
+import { cloneDefault } from "./cloneDefault.ts";
 import { computeBefore } from "./computeBefore.ts";
 import { countSenders } from "./countSenders.ts";
 import { deduplicate } from "./deduplicate.ts";
@@ -18,6 +19,7 @@ import { changeKey, dropPartitioning, separateBlocker } from "./changePartitioni
 
 /** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
+  RVN108: [cloneDefault],
   RVN201: [changeMoves],
   RVN205: [computeBefore, changeMoves],
   RVN206: [changeMoves],
@@ -31,7 +33,8 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN227: [delayOutputs, changeMoves],
   RVN228: [changeMoves],
   RVN241: [delayOutputs],
-  RVN302: [catchForEachKey],
+  RVN301: [cloneDefault],
+  RVN302: [cloneDefault, catchForEachKey],
   RVN305: [nameKeys, addColumn],
   RVN334: [catchForEachKey],
   RVN335: [giveUpOrder, declareUnordered],

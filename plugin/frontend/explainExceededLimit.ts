@@ -2,6 +2,7 @@ import { ts } from "ts-morph";
 import { UnfinishedInitialisation } from "../core/interpreter/unfinishedInitialisation.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { contains } from "../model/span.ts";
 import { modulesReached } from "./project/modulesReached.ts";
 import type { OpenProject } from "./project/project.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
@@ -10,16 +11,21 @@ import { childrenOf } from "./syntax/walk.ts";
 /** Code of this depth cannot exhaust the stack, so an overflow is then a fault of the compiler. */
 const HARMLESS_DEPTH = 200;
 
+const REACHED = "the analysis has reached its limit here";
+
 /** Turns an exception of a pass into a diagnostic, if the code is too large or too deep for the compiler. */
 export function explainExceededLimit(open: OpenProject, error: unknown): Diagnostic | undefined {
   // The passes are recursive, and TypeScript accepts deeper code than they can follow.
   if (error instanceof RangeError) return deepNesting(open);
   if (!(error instanceof UnfinishedInitialisation)) return undefined;
   const ofNesting = error.cause instanceof RangeError ? deepNesting(open) : undefined;
+  const { caller = error.span } = error;
+  const isInCall = !contains(caller, error.span);
   return (
     ofNesting ??
-    createDiagnostic("RVN431", "cannot compile a module or a constructor that runs this much code", error.span, {
-      label: "the analysis has reached its limit here",
+    createDiagnostic("RVN431", "cannot compile a module or a constructor that runs this much code", caller, {
+      label: isInCall ? "this runs too much code" : REACHED,
+      related: isInCall ? [{ message: REACHED, span: error.span }] : [],
       scenario: [
         "the code that follows may replace a method, change a constant or start a timer, and no check would see it.",
       ],

@@ -2,12 +2,14 @@ import { Node } from "ts-morph";
 import type { Code } from "../diagnostics/catalog.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import type { Provenance } from "../model/provenance.ts";
 import { type Span, isSameSpan } from "../model/span.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 
 /** The optional details of a diagnostic. */
 export interface ReportDetails {
   readonly label?: string;
+  readonly path?: Provenance;
   readonly related?: readonly { readonly message: string; readonly at: Node | Span }[];
   readonly scenario?: readonly string[];
   readonly help?: string;

@@ -9,6 +9,7 @@ import { type Diagnostic, isError } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
+import { overlap } from "../model/span.ts";
 import { movingDraft, nameForwards, stayingDraft, type ComponentDraft } from "./draft.ts";
 import { refuseDrawnConstants } from "./drawnConstants.ts";
 import { refuseForeignDecorators } from "./foreignDecorators.ts";
@@ -100,12 +101,9 @@ function applyPlan(
     ...refuseEmptyMain(role, resolved.components),
   ];
   const isMalformed = diagnostics.some(isError);
-  diagnostics.push(
-    ...refuseForeignDecorators(role, plan),
-    ...refuseDrawnConstants(role, plan),
-    ...refuseIsolation(role, plan),
-  );
-  if (isMalformed || (diagnostics.some(isError) && !force)) return { role: unrewritten(role), diagnostics };
+  const obscuring = [...refuseForeignDecorators(role, plan), ...refuseIsolation(role, plan)];
+  diagnostics.push(...obscuring, ...refuseDrawnConstants(role, plan));
+  if (isMalformed || (obscuring.length > 0 && !force)) return { role: unrewritten(role), diagnostics };
 
   const moving = resolved.components.filter(({ request }) => request.moves !== undefined);
   let drafts: readonly ComponentDraft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
@@ -154,9 +152,13 @@ function applyPlan(
     }));
     return projectComponent(role, { ...found.draft, forwarded });
   };
+  const isValid = !diagnostics.some(isError);
   for (const rule of compositionRules) {
-    if (rule.needsValidPlan && diagnostics.some(isError)) continue;
-    diagnostics.push(...rule.check({ protocol, role, plan, components, codeOf }));
+    if (rule.needsValidPlan && !isValid) continue;
+    // Two rules that object to the same code have one cause.
+    const isNew = ({ span }: Diagnostic): boolean =>
+      !rule.needsValidPlan || !diagnostics.some((earlier) => isError(earlier) && overlap(earlier.span, span));
+    diagnostics.push(...rule.check({ protocol, role, plan, components, codeOf }).filter(isNew));
   }
   const refused = diagnostics.some(isError) && !force;
   return {

@@ -4,7 +4,7 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import type { Access, HandlerBody } from "../model/effect.ts";
 import { findRole, type Handler, type Protocol } from "../model/protocol.ts";
-import { termsWithin, type Term } from "../model/term.ts";
+import { literal, sameTerm, termsWithin, type Cell, type Term } from "../model/term.ts";
 
 export function hintAtClockSkew(protocol: Protocol, { roles }: Rewrite): readonly Diagnostic[] {
   return roles.flatMap(({ role, components }) =>
@@ -28,10 +28,9 @@ function hintsFor({ name, partitioning }: Component, handlers: readonly Handler[
     Object.values(replicated[handler]?.sends ?? {}).some(({ kind }) => kind === "sealed");
   const gathering = bodiesOf((handler) => borrows(handler) || merges(handler));
   const spanning = bodiesOf((handler) => borrows(handler) || handler in replicated);
-  const sourceOf = ({ cell }: Access): Access | undefined =>
-    stored.find((reading) => reading.cell.field === cell.field);
+  const sourceOf = ({ cell }: Access): Access | undefined => stored.find((reading) => mayOverlap(reading.cell, cell));
   const meeting =
-    gathering.flatMap(({ reads }) => reads).find((read) => !COUNTING.has(read.cell.aspect) && sourceOf(read)) ??
+    gathering.flatMap(observedValues).find(sourceOf) ??
     spanning.flatMap(storedReadings).find(({ cell }) => shared.includes(cell.field));
   const source = meeting && (sourceOf(meeting) ?? stored[0]);
   if (meeting === undefined || source === undefined) return [];
@@ -44,10 +43,36 @@ function hintsFor({ name, partitioning }: Component, handlers: readonly Handler[
 
 const COUNTING = new Set(["has", "size"]);
 
+/** Omits the reads that only count entries, or only lead to a part, as `rooms.get(id)` does in `rooms.get(id).name`. */
+function observedValues({ reads }: HandlerBody): readonly Access[] {
+  const leadsFurther = ({ cell }: Access): boolean =>
+    reads.some((other) => other.cell.keys.length > cell.keys.length && mayOverlap(cell, other.cell));
+  return reads.filter((read) => !COUNTING.has(read.cell.aspect) && !leadsFurther(read));
+}
+
+function mayOverlap(first: Cell, second: Cell): boolean {
+  const differs = (key: Term, other: Term | undefined): boolean =>
+    key.kind === "literal" && other?.kind === "literal" && !sameTerm(key, other);
+  return first.field === second.field && !first.keys.some((key, i) => differs(key, second.keys[i]));
+}
+
 function storedReadings({ effects, inputs = [] }: HandlerBody): readonly Access[] {
   if (!inputs.some(({ source }) => source === "clock")) return [];
   const writes = effects.filter((effect) => effect.kind === "write");
-  return writes.filter(({ value }) => value !== undefined && termsWithin(value).some(mayBeReading));
+  return writes.flatMap(({ cell, span, value, operation }) =>
+    // An added or appended value lies one level below the cell.
+    (value === undefined ? [] : pathsToReadings(value)).map((path) => ({
+      span,
+      cell: operation === "append" || operation === "add" ? cell : { ...cell, keys: [...cell.keys, ...path] },
+    })),
+  );
+}
+
+function pathsToReadings(value: Term): readonly (readonly Term[])[] {
+  if (value.kind !== "record" || value.spreads.length > 0) return termsWithin(value).some(mayBeReading) ? [[]] : [];
+  return Object.entries(value.fields).flatMap(([name, part]) =>
+    pathsToReadings(part).map((path) => [literal(name), ...path]),
+  );
 }
 
 function mayBeReading(term: Term): boolean {

@@ -3,7 +3,7 @@ import { dropSinks } from "../../plugin/analysis/footprints/dropSinks.ts";
 import { createDiagnostic } from "../../plugin/diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { checkEmitted } from "../../plugin/emit/checkEmitted.ts";
-import { EmissionError } from "../../plugin/emit/emissionError.ts";
+import { emissionErrorsIn } from "../../plugin/emit/emissionError.ts";
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "../support/openInMemory.ts";
@@ -108,8 +108,8 @@ function emit(
     );
     return { files: errors.length > 0 ? [] : files, errors };
   } catch (error) {
-    if (!(error instanceof EmissionError)) throw error;
-    return { files: [], errors: [createDiagnostic("RVN431", error.message, error.span)] };
+    const errors = emissionErrorsIn(error).map(({ message, span }) => createDiagnostic("RVN431", message, span));
+    return { files: [], errors };
   }
 }
 

@@ -12,6 +12,8 @@ type Work = (...values: never[]) => Outcome | Promise<Outcome>;
 type Run = (command: Command, work: (context: Context) => ReturnType<Work>) => Promise<void>;
 
 export class RivenCommand extends Command {
+  #folderIndex: number | undefined;
+
   constructor(
     name: string | undefined,
     private readonly run: Run,
@@ -24,7 +26,8 @@ export class RivenCommand extends Command {
   }
 
   folderArgument(): this {
-    return this.argument("[folder]", "the protocol's folder", ".");
+    this.#folderIndex = this.registeredArguments.length;
+    return this.argument("[folder]", "the protocol's folder (default: this one, or the only one below it)");
   }
 
   partitionsOption(description = "override the partition count of every partitioned component"): this {
@@ -59,9 +62,18 @@ export class RivenCommand extends Command {
       .option("--no-color", "disable colors (implied by NO_COLOR, or if the output is not a terminal)")
       .option("--verbose", "log progress to standard error, and show why every rule refused a step")
       .action(() => {
-        const values: readonly unknown[] = this.processedArgs;
-        return this.run(this, (context) => work(...([...values, this.opts(), context] as never[])));
+        return this.run(this, async (context) => {
+          const values = await this.#argumentsIn(context.io.cwd);
+          return work(...([...values, this.opts(), context] as never[]));
+        });
       });
+  }
+
+  async #argumentsIn(cwd: string): Promise<readonly unknown[]> {
+    const values: readonly unknown[] = this.processedArgs;
+    if (this.#folderIndex === undefined || values[this.#folderIndex] !== undefined) return values;
+    const { defaultFolder } = await import("./folder.ts");
+    return values.with(this.#folderIndex, defaultFolder(cwd));
   }
 
   /** Like {@link performs}, for work on processes and their files, whose plain errors are the user's to correct. */

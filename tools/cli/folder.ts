@@ -1,13 +1,16 @@
 import { existsSync, statSync } from "node:fs";
-import { relative, resolve, sep, dirname } from "node:path";
+import { join, relative, resolve, sep, dirname } from "node:path";
 import {
   ForeignFileError,
+  hasRoles,
   hasService,
   type OwnFile,
+  protocolsBelow,
   replaceFiles,
   requireOwn,
   writeOwnFiles,
 } from "../../plugin/internal.ts";
+import { findAheadModules } from "../../plugin/loader/findAheadModules.ts";
 import { errorText } from "../errorText.ts";
 import { UsageError } from "../usageError.ts";
 
@@ -22,6 +25,13 @@ export function existingFolder(folder: string, cwd: string, help = "Name the fol
   if (statSync(path).isDirectory()) return path;
   if (hasService(dirname(path))) return dirname(path);
   throw new UsageError(`${folder} is a file, not a folder.`, help);
+}
+
+/** Chooses the folder of a command that names none: the working directory, unless only one folder below it has any use. */
+export function defaultFolder(cwd: string): string {
+  if (!existsSync(join(cwd, "package.json")) || hasRoles(cwd)) return ".";
+  const [only, another] = protocolsBelow(cwd);
+  return only === undefined || another !== undefined || findAheadModules(cwd).length > 0 ? "." : displayPath(only, cwd);
 }
 
 /** Formats a path for output: relative to `cwd`, with forward slashes. */

@@ -106,7 +106,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, "foreign", origin, (object) => {
           const fix =
-            "pass settings as plain values, import the class that implements it in a module of the protocol other than `run.ts`, give an injected function a default (`now = Date.now`), wrap a logger in `sink`, store data in `@Durable()` fields, reach a service through an external role";
+            "pass settings as plain values, import the class that implements it in a module that Riven analyses, give an injected function a default (`now = Date.now`), wrap a logger in `sink`, store data in `@Durable()` fields, reach another system through a `port`";
           const why = { what: `a value of type \`${schema.type}\`, which is not plain data`, fix };
           object.escape = { why, span, reported: false };
         }),

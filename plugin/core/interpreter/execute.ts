@@ -240,7 +240,7 @@ function exceedsLimit(run: Activation): boolean {
 /** Ends an execution that is too long. The code that remains may change anything in the modules. */
 function stop(run: Activation): void {
   const { span, world } = run;
-  if (run.phase !== "handler") throw new UnfinishedInitialisation(span);
+  if (run.phase !== "handler") throw new UnfinishedInitialisation(span, run.context.stack[1]);
   const cause = {
     why: {
       kind: "too-long" as const,

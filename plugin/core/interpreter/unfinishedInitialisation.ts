@@ -16,9 +16,13 @@ import type { Span } from "../../model/span.ts";
 import type { ProgramContext } from "../memory/activation.ts";
 
 export class UnfinishedInitialisation extends Error {
-  /** @param span The code that the analysis had reached. */
+  /**
+   * @param span The code that the analysis had reached.
+   * @param caller The code at the top of a module or in a constructor that has led there.
+   */
   constructor(
     readonly span: Span,
+    readonly caller: Span | undefined,
     options?: ErrorOptions,
   ) {
     super(`A module or a constructor runs too much code to analyse, at ${span.file}:${String(span.line)}.`, options);
@@ -35,12 +39,14 @@ const MAX_SEARCHED_TERMS = 1_000_000;
  * Runs an initialisation. A single instruction can do any amount of work on values, so that work is limited where it is
  * done. Like an overflow of the compiler's stack, an excess throws a `RangeError`.
  */
-export function withinLimits<T>({ terms }: ProgramContext, initialise: () => T): T {
+export function withinLimits<T>({ terms, heap }: ProgramContext, initialise: () => T): T {
   terms.maxSearched = MAX_SEARCHED_TERMS;
   try {
     return initialise();
   } catch (error) {
-    throw error instanceof RangeError ? new UnfinishedInitialisation(terms.span, { cause: error }) : error;
+    throw error instanceof RangeError
+      ? new UnfinishedInitialisation(terms.span, heap.loading, { cause: error })
+      : error;
   } finally {
     terms.maxSearched = Infinity;
   }

@@ -157,7 +157,7 @@ function copyKindOf({ kind, prototype }: HeapObject, { isInside, isInitial, sour
 }
 
 const FIX_FOR_CONSTRUCTOR =
-  "let the constructor store each object once and outside any loop, or add the entries through messages";
+  "let the constructor store each object once and outside any loop, or add the entries in handlers";
 
 function fixFor(store: Store, copy: CopyKind | undefined): string {
   const { source, isInitial } = store;

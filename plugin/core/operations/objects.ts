@@ -77,10 +77,10 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
 ]);
 
 const WRAP_FUNCTION =
-  "move the whole call into `pure((x: Data) => …)` if it is deterministic and has no effects, wrap a logger or a metric in `sink`, draw an id with `randomUUID` of `node:crypto`, or model I/O as an external role";
+  "move the whole call into `pure((x: Data) => …)` if it is deterministic and has no effects, wrap a logger or a metric in `sink`, draw an id with `randomUUID` of `node:crypto`, or put I/O behind a `port`";
 const IMPORTED_JSON = {
   what: "the content of a JSON module",
-  fix: "import it in `run.ts` and pass it to the constructor, or make it a constant of a TypeScript module",
+  fix: "import it where the system starts and pass it to the constructor, or make it a constant of a TypeScript module",
 };
 const WRAP_DECORATOR = "wrap the decorator in `inert` if it only records metadata";
 

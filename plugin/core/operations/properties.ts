@@ -117,9 +117,23 @@ function isIndexed(value: Case): boolean {
   return kind === undefined || ["array", "bytes", "instance"].includes(kind);
 }
 
+function isList(value: Case): boolean {
+  return kindOf(value) === "array" || kindOf(value) === "bytes";
+}
+
 const NO_RECORD = {
   what: "a computed property name on a value that may be no record",
-  fix: "declare a dictionary as a `Record`, not as `any`, or convert the index of an array with `Number(…)`. If one property holds values of several kinds, give each kind a property of its own",
+  fix: "if one variable or property holds values of several kinds, give each kind one of its own",
+};
+
+const NO_NUMBER = {
+  what: "an index that may be no number, whatever its type says",
+  fix: "convert the index with `Number(…)`. If one property holds both lists and dictionaries, give each kind a property of its own",
+};
+
+const OF_UNKNOWN_KIND = {
+  what: "a computed property name on a value that may be any object, whatever its type says",
+  fix: "copy the value first: a dictionary with `{ ...value }`, and a list with `[...value]`",
 };
 
 const UNTYPED = {
@@ -163,7 +177,7 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
   if ((isNumber && isIndexed(container)) || isSink(container)) return key;
   // In `names[order[i]]`, a missing index names a property that is no element, as NaN does. A write is excluded,
   // because it would create the property `undefined` or `null`, which a read of that name would not find.
-  if (kindOf(container) === "array" && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
+  if (isList(container) && isPrimitive(given) && (key.bits & ~(NUMBER | NULLISH)) === 0)
     return writes
       ? unanalysed(run, MISSING_INDEX, [container])
       : run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
@@ -185,8 +199,9 @@ function refuseName(run: Activation, container: Case): Data {
   const declaration = objects.find(({ witnesses }) => witnesses.untypedAt !== undefined)?.witnesses.untypedAt;
   if (declaration !== undefined) return unanalysed(run, UNTYPED, [container], declaration);
   const isCollection = kindOf(container) === "map" || kindOf(container) === "set";
-  const isTyped = objects.every(({ flags }) => !flags.has("untyped"));
-  return unanalysed(run, isCollection && isTyped ? COMPUTED_MEMBER : NO_RECORD, [container]);
+  if (objects.some(({ flags }) => flags.has("untyped"))) return unanalysed(run, OF_UNKNOWN_KIND, [container]);
+  if (isCollection) return unanalysed(run, COMPUTED_MEMBER, [container]);
+  return unanalysed(run, objects.length === 0 || isList(container) ? NO_NUMBER : NO_RECORD, [container]);
 }
 
 /** Describes a name on a primitive, or on any data that is no record. It may be an index, `length` or another name. */

@@ -158,7 +158,7 @@ function cannotCopy(item: ModuleItem, sources: ProgramSources): EmissionError {
   const subject = name === undefined ? "this statement" : `\`${name.getText()}\``;
   return new EmissionError(`a component cannot have its own copy of ${subject}`, sources.spanOf(name ?? item), {
     label: "code in another module, or a static member, shares an object with this",
-    help: `export ${name === undefined ? "the variables that it initialises" : subject}, or move it to a module that declares no role.`,
+    help: `export ${name === undefined || !ts.isIdentifier(name) ? "the variables that it initialises" : subject}, or move it to a module without a role or a service.`,
   });
 }
 

@@ -23,7 +23,21 @@ export const WITHOUT_CONFIG: CompilerOptions = {
 export function optionsForAnalysis(declared: CompilerOptions, root: string): CompilerOptions {
   const major = installedTypeScript(root);
   const defaults = major !== undefined && major < 6 ? defaultsOfTypeScript5(declared) : {};
-  return withStrictTypes({ ...defaults, ...declared, ...withoutModuleFormats(declared), ignoreDeprecations: "6.0" });
+  // Riven reads other packages of a workspace from their sources, which lie outside `rootDir`.
+  const { rootDir, ...options } = { ...defaults, ...declared, ...withoutModuleFormats(declared) };
+  return withStrictTypes({
+    ...options,
+    ...(rootDir !== undefined && { [ROOT_DIR]: rootDir }),
+    ignoreDeprecations: "6.0",
+  });
+}
+
+const ROOT_DIR = "rivenDeclaredRootDir";
+
+/** Returns the project's `rootDir`, given the options of the analysis. */
+export function declaredRootDir(options: ts.CompilerOptions): string | undefined {
+  const rootDir = options[ROOT_DIR];
+  return typeof rootDir === "string" ? rootDir : undefined;
 }
 
 /** Reads the major version of the TypeScript that is installed for a folder. */

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { withWorkspaceSources } from "./workspaceSources.ts";
 
 /** Creates a program that shares all syntax trees with another one, except those of the given texts. */
 export function programLike(
@@ -16,7 +17,7 @@ export function hostLike(
   options: ts.CompilerOptions,
   texts: ReadonlyMap<string, string>,
 ): ts.CompilerHost {
-  const disk = ts.createCompilerHost(options);
+  const disk = withWorkspaceSources(ts.createCompilerHost(options));
   const library = program.getSourceFiles().find((file) => program.isSourceFileDefaultLibrary(file));
   const libraryFolder = library === undefined ? undefined : posix.dirname(library.fileName);
   // Generated files may exist only in the program, in a folder that is not on the disk yet.

@@ -1,7 +1,9 @@
 /** Checks that no call changes what all keys share: the other fields, and the modules. */
 import { ts } from "ts-morph";
+import type { Code } from "../../diagnostics/catalog.ts";
 import { isPlainData } from "../ahead/topLevelValues.ts";
 import { isAccess } from "../desugar/nodes.ts";
+import { describeSpread, findSpread } from "../sharedDefaults.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
@@ -52,13 +54,30 @@ export function reportChangedFields(
 ): void {
   const cancels = (node: ts.Node): boolean =>
     ts.isCallExpression(node) && facts.libraryNameOf(node.expression) === "clearInterval";
-  for (const [name, node] of changed)
+  for (const [name, node] of changed) {
+    if (reportSpread(facts, refusals, "RVN301", facts.service.members.get(name)?.[0], node)) continue;
     refusals.report(name, "RVN301", `all keys share \`${name}\`, which a call may change`, node, {
       label: "each thread would change its own copy",
       help: cancels(node)
         ? "remove this call. `stop` cancels the intervals of a service."
         : "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
     });
+  }
+}
+
+/** Reports a change at the spread that has shared the changed object, if there is one. */
+function reportSpread(
+  { service: { open }, pointsTo }: ServiceFacts,
+  refusals: Refusals,
+  code: Code,
+  declaration: ts.Node | undefined,
+  change: ts.Node,
+): boolean {
+  const spread = declaration && findSpread(open.checker, declaration, [...pointsTo.heap.values.keys()], change);
+  if (spread === undefined) return false;
+  const { message, details } = describeSpread(open, spread, spanOf(change, open.root));
+  refusals.report(declaration, code, message, spread, details);
+  return true;
 }
 
 /** Something of a module that is safe only by the promise of `isolated`. */
@@ -139,7 +158,8 @@ export function checkModules(
           !facts.pointsTo.variables.isPathFrom(node, holder.declaration)
         )
           unread.push({ what: `an alias of the frozen \`${holder.name}\``, node });
-        else report(holder.name, node, holder.declaration, isByCall);
+        else if (!isByCall || !reportSpread(facts, refusals, "RVN108", holder.declaration, node))
+          report(holder.name, node, holder.declaration, isByCall);
       }
   }
   return unread;

@@ -9,6 +9,7 @@ import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
 import { withBaseConfigs } from "../../link/configurations.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
+import { withWorkspaceSources } from "../config/workspaceSources.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 
 /**
@@ -40,12 +41,13 @@ export function readImportedFiles(file: string): InputFiles {
 
 function followImports(files: readonly string[], options: ts.CompilerOptions): InputFiles {
   const texts = new Map<string, string | undefined>();
+  const host = withWorkspaceSources(ts.sys);
   const pending = [...files];
   for (let file = pending.pop(); file !== undefined; file = pending.pop()) {
     if (texts.has(file)) continue;
     const text = ts.sys.readFile(file);
     texts.set(file, text);
-    if (text !== undefined) pending.push(...importsOf(file, text, options));
+    if (text !== undefined) pending.push(...importsOf(file, text, options, host));
   }
   return texts;
 }
@@ -56,11 +58,11 @@ export function hashFiles(files: InputFiles): string {
   return createHash("sha256").update(JSON.stringify(sorted)).digest("hex");
 }
 
-function importsOf(file: string, text: string, options: ts.CompilerOptions): readonly string[] {
+function importsOf(file: string, text: string, options: ts.CompilerOptions, host: ts.System): readonly string[] {
   const { importedFiles, referencedFiles } = ts.preProcessFile(text);
   const references = referencedFiles.map(({ fileName }) => resolve(dirname(file), fileName));
   const imports = importedFiles.flatMap(({ fileName: name }) => {
-    const found = ts.resolveModuleName(name, file, options, ts.sys).resolvedModule;
+    const found = ts.resolveModuleName(name, file, options, host).resolvedModule;
     if (found !== undefined) return isProjectImport(name, found.resolvedFileName) ? [found.resolvedFileName] : [];
     if (!name.startsWith(".")) return [];
     // The import of `./dep.js` or `./dep` resolves once `dep.ts` appears.

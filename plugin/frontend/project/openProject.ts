@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
+import { names } from "../../analysis/quote.ts";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -149,9 +150,10 @@ export function refuseWithoutRole(project: OpenProject, folder: string): OpenRes
   if (roleDeclarations(sources).length > 0) return { project };
   const files = sources.map((source) => source.getFilePath());
   const span = wholeFile(files[0] ?? resolve(folder), root);
-  const [below] = existsSync(project.folder) ? foldersWithServices(project.folder) : [];
+  const below = existsSync(project.folder) ? protocolsBelow(project.folder) : [];
+  const paths = below.map((path) => relativePath(root, path));
   const details =
-    below === undefined ? {} : { help: `name the folder of the service: \`${relativePath(root, below)}\`.` };
+    below.length === 0 ? {} : { help: `name the folder of a service or a protocol: ${names(paths, "or")}.` };
   return { diagnostics: [createDiagnostic("RVN403", noRole(folder, files), span, details)] };
 }
 
@@ -189,12 +191,13 @@ function isSeparate(folder: string): boolean {
   return findModule(folder, PLAN_FILE) !== undefined || existsSync(join(folder, "tsconfig.json")) || hasService(folder);
 }
 
-/** Finds the folders below one that have services, for the help of a command that was run in the project's root. */
-function foldersWithServices(folder: string): readonly string[] {
+/** Finds the folders below one that have services or a plan, for a command that was run in the project's root. */
+export function protocolsBelow(folder: string): readonly string[] {
   const children = readdirSync(folder, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && isProtocolFolder([entry.name]))
     .map(({ name }) => join(folder, name));
-  return children.flatMap((child) => [...(hasService(child) ? [child] : []), ...foldersWithServices(child)]);
+  const isProtocol = (child: string): boolean => hasService(child) || findModule(child, PLAN_FILE) !== undefined;
+  return children.flatMap((child) => [...(isProtocol(child) ? [child] : []), ...protocolsBelow(child)]);
 }
 
 interface Configuration extends Pick<LocatedProtocol, "options" | "ambient"> {
@@ -230,11 +233,12 @@ export function readConfig(
       ],
     };
   }
-  // Riven reads referenced projects from their sources, which lie outside the `rootDir` of this one.
-  const { rootDir: _rootDir, ...withoutRootDir } = parsed.options;
-  const declared = parsed.projectReferences === undefined ? parsed.options : withoutRootDir;
   const included = parsed.fileNames;
-  return { options: optionsForAnalysis(declared, dirname(configFile)), ambient: included.filter(isAmbient), included };
+  return {
+    options: optionsForAnalysis(parsed.options, dirname(configFile)),
+    ambient: included.filter(isAmbient),
+    included,
+  };
 }
 
 /**

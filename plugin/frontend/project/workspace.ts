@@ -6,6 +6,7 @@ import { posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
+import { withWorkspaceSources } from "../config/workspaceSources.ts";
 import { openProgram, type ProtocolLocation } from "./openProgram.ts";
 import type { OpenProject } from "./project.ts";
 
@@ -33,7 +34,7 @@ export class Workspace {
     this.#options = options;
     this.#unsaved = unsaved;
     this.#host = {
-      ...ts.createCompilerHost(options),
+      ...withWorkspaceSources(ts.createCompilerHost(options)),
       // Skip most JSDoc, as `tsc` does: comments make up about half of the declaration files.
       jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors,
       getDefaultLibLocation: () => libFolderInMemoryPath,

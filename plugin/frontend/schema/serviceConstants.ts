@@ -19,8 +19,13 @@ import { SearchedCode } from "../read/searchedCode.ts";
 export interface ServiceConstants {
   /** The declarations that the runtime must freeze, and compare between the threads. */
   readonly compared: readonly Span[];
-  /** A declaration that the application could change, although the runtime can neither prevent nor see that. */
-  readonly unprotected: Span | undefined;
+  readonly unprotected: readonly Unprotected[];
+}
+
+/** A variable or a static field that the application could change, although the runtime can neither prevent nor see that. */
+export interface Unprotected {
+  readonly name: string;
+  readonly span: Span;
 }
 
 export function readServiceConstants(open: OpenProject, service: ts.ClassDeclaration): ServiceConstants {
@@ -36,12 +41,13 @@ export function readServiceConstants(open: OpenProject, service: ts.ClassDeclara
   const contents = (unit: Node): Content => contentOf(open.checker, unit);
   const isRole = (unit: Node): boolean => classes.some((own) => own === unit);
   const compared = units.filter((unit) => !isRole(unit) && ["data", "bytes"].includes(contents(unit)));
-  const unprotected = [...used].find(
-    (unit) => ["bytes", "object"].includes(contents(unit)) && isReachedByApplication(unit, classes),
-  );
+  const isUnfreezable = (holder: Node): boolean => ["bytes", "object"].includes(contents(holder));
+  const unprotected = [...used]
+    .filter((unit) => isUnfreezable(unit) && isReachedByApplication(unit, classes))
+    .flatMap((unit) => holdersIn(unit).filter(isUnfreezable));
   return {
     compared: compared.map((unit) => spanOf(unit, open.root)),
-    unprotected: unprotected && spanOf(unprotected, open.root),
+    unprotected: unprotected.map((holder) => ({ name: nameOf(holder), span: spanOf(holder, open.root) })),
   };
 }
 
@@ -69,14 +75,23 @@ function isReachedByApplication(unit: Node, own: readonly Node[]): boolean {
     .some((other) => declarationsNamedIn(other).includes(unit));
 }
 
+/** Lists the variables and static fields of a declaration. */
+function holdersIn(unit: Node): readonly Node[] {
+  if (Node.isClassDeclaration(unit)) return unit.getStaticProperties();
+  return Node.isVariableDeclaration(unit) || Node.isClassDeclaration(unit.getParent()) ? [unit] : [];
+}
+
+function nameOf(holder: Node): string {
+  const names = [holder.getParent(), holder].flatMap((node) => (node && Node.hasName(node) ? node.getName() : []));
+  return names.join(".");
+}
+
 /** Classifies the value of a declaration. A freeze protects `data`, whereas `bytes` can only be compared. */
 type Content = "code" | "data" | "bytes" | "object";
 
 function contentOf(checker: ts.TypeChecker, unit: Node): Content {
-  const holders: readonly Node[] = Node.isClassDeclaration(unit) ? unit.getStaticProperties() : [unit];
-  const values = holders.filter((holder) => Node.isVariableDeclaration(holder) || holder !== unit);
-  const types = values
-    .filter((value) => value !== unit || !hasLiteralValue(value.compilerNode))
+  const types = holdersIn(unit)
+    .filter((holder) => !Node.isVariableDeclaration(holder) || !hasLiteralValue(holder.compilerNode))
     .map(({ compilerNode }) => checker.getTypeAtLocation(compilerNode))
     .filter((type) => type.getCallSignatures().length + type.getConstructSignatures().length === 0);
   if (types.length === 0) return "code";

@@ -26,7 +26,7 @@ const code = "runs code that the compiler cannot analyse";
 const PRINTS: Restriction = {
   code: "RVN103",
   because: outside,
-  help: "write a log through `console` or a `sink`. Send any other output to an external role.",
+  help: "write a log through `console` or a `sink`. Put any other output behind a `port`.",
 };
 
 /** Forbidden globals by property path. The longest matching path applies. */
@@ -37,7 +37,7 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   process: {
     code: "RVN102",
     because: machine,
-    help: "read `process.env.NAME` into a top-level constant, or read the value in `run.ts` and pass it to the constructor. If it configures a logger, wrap the logger in `sink`.",
+    help: "read `process.env.NAME` into a top-level constant, or read the value where the system starts and pass it to the constructor. If it configures a logger, wrap the logger in `sink`.",
   },
   "process.hrtime": { code: "RVN102", because: machine, help: "use `performance.now()`." },
   "process.stdout": PRINTS,
@@ -144,8 +144,7 @@ function ofModule(module: string, member: string | undefined): Restriction | und
     return isEmitter ? undefined : { code: "RVN102", because: "depends on Node's own promises or settings", help };
   }
   if (module === "fs" || module === "fs/promises") {
-    const help =
-      "keep data that must survive a restart in a `@Durable()` field, and move other I/O to an external role.";
+    const help = "keep data that must survive a restart in a `@Durable()` field, and put other I/O behind a `port`.";
     return { code: "RVN103", because: outside, help };
   }
   if (module === "async_hooks") {

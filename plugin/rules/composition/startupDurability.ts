@@ -47,7 +47,7 @@ function check({ role, components }: Composition): readonly Diagnostic[] {
     // The coordinator has logged a round before any partition writes.
     const isPartitioned = partitioning !== undefined && !lookUp(partitioning.replication?.handlers, first.handler);
     const other = written.find((write) => write.component !== first.component || (isPartitioned && !isStartup(write)));
-    if (other !== undefined) return [refuse(first, other)];
+    if (other !== undefined) return [refuse(role, first, other)];
   }
   return [];
 }
@@ -70,7 +70,7 @@ export function durableWritesOf(role: Role, component: Component, all: readonly 
   );
 }
 
-function refuse(first: DurableWrite, other: DurableWrite): Diagnostic {
+function refuse(role: Role, first: DurableWrite, other: DurableWrite): Diagnostic {
   const isPartitioned = other.component === first.component;
   const otherLog = isPartitioned ? "another partition" : `\`${other.component}\``;
   const message = headline(
@@ -83,6 +83,8 @@ function refuse(first: DurableWrite, other: DurableWrite): Diagnostic {
     scenario: [
       `if the disk of \`${first.component}\` is slow, ${otherLog} could log its write first. After a crash the node would recover as if \`${other.handler}\` had run without \`${first.handler}\`.`,
     ],
-    help: `keep \`${first.handler}\` and all durable state in one ${isPartitioned ? "unpartitioned " : ""}component.`,
+    help: role.isService
+      ? `make this write in a method that the application calls, and not in \`${first.handler}\`.`
+      : `keep \`${first.handler}\` and all durable state in one ${isPartitioned ? "unpartitioned " : ""}component.`,
   });
 }

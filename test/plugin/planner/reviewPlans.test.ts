@@ -50,12 +50,13 @@ it("names no key if none is legal, and offers to move the blocker", () => {
   expect(diagnostics[0]?.help).toContain('add `unpartitioned: { moves: ["draw"] }` to the plan');
 });
 
-it("names the handlers that would be refused next", () => {
+it("refuses each handler that has a fault of its own", () => {
   const members = `@On() addAll(m: { keys: string[] }): void { for (const key of m.keys) this.raise(key); }
   @On() first(_: { key: string }, from: Ref<Client>): void { from.told({ value: [...this.totals.values()][0] ?? 0 }); }`;
   const { diagnostics } = check(members, "{ main: { into: 2 } }");
-  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ scenario }) => scenario.at(-1))).toEqual([
-    "Riven would next refuse `addAll` (RVN303), unless the change to `first` also removes that cause.",
+  expect(diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code)).toEqual([
+    "RVN302",
+    "RVN303",
   ]);
 });
 

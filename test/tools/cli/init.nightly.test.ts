@@ -154,3 +154,19 @@ test("does not ask for npm install when Riven and tsx are installed", async () =
   for (const name of ["riven", "tsx"]) mkdirSync(join(folder, "node_modules", name), { recursive: true });
   expect((await inFolder("init")).out).toContain("\nNext:\n  npx riven check notes ");
 });
+
+test("keeps the layout of a tsconfig.json that has several options on a line", async () => {
+  write("package.json", manifest("^6.0.0"));
+  const lines = ["{", '  "compilerOptions": {', '    "target": "es2022", "strict": true', "  }", "}", ""];
+  write("tsconfig.json", lines.join("\n"));
+  await inFolder("init", "--no-example");
+  const changed = lines.with(2, '    "target": "es2022", "strict": true, "plugins": [{"name":"riven"}]');
+  expect(read("tsconfig.json")).toBe(changed.join("\n"));
+});
+
+test("a command without a folder then finds the only one with a service", async () => {
+  write("package.json", manifest("^6.0.0"));
+  write("tsconfig.json", tsconfig.replace('"types": []', '"types": ["node"]'));
+  await inFolder("init", "--example", "src");
+  expect((await inFolder("check")).out).toContain("1 service in src");
+});

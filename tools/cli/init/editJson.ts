@@ -42,15 +42,31 @@ export function isObject(value: unknown): value is { readonly [key: string]: unk
 export function withValue(text: string, path: JSONPath, value: unknown): string {
   if (BYTE_ORDER_MARK.test(text)) return text.charAt(0) + withValue(text.slice(1), path, value);
   const indent = /^[ \t]+/m.exec(text)?.[0] ?? "  ";
+  const getInsertionIndex = (keys: string[]): number => placeAmong(keys, text, path);
+  // The formatter would break up each line that the edit touches.
+  if (hasCrowdedLine(text, path)) {
+    const inline = modify(text, path, value, { getInsertionIndex });
+    return applyEdits(
+      text,
+      inline.map((edit) => ({ ...edit, content: edit.content.replace(/^,|,$/, ", ") })),
+    );
+  }
   const edits = modify(text, path, value, {
     formattingOptions: {
       insertSpaces: !indent.startsWith("\t"),
       tabSize: indent.length,
       eol: text.includes("\r\n") ? "\r\n" : "\n",
     },
-    getInsertionIndex: (keys) => placeAmong(keys, text, path),
+    getInsertionIndex,
   });
   return applyEdits(text, edits);
+}
+
+/** Tests whether an object on a path, in a file of several lines, has a member that does not begin its line. */
+function hasCrowdedLine(text: string, path: JSONPath): boolean {
+  const root = text.trim().includes("\n") ? parseTree(text, [], { allowTrailingComma: true }) : undefined;
+  const members = path.flatMap((_, depth) => (root && findNodeAtLocation(root, path.slice(0, depth))?.children) ?? []);
+  return members.some(({ offset }) => text.slice(text.lastIndexOf("\n", offset) + 1, offset).trim() !== "");
 }
 
 /**

@@ -63,7 +63,7 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): P
             ? `Riven cannot prove that senders can compute the key of a message to \`${name}\` without that column.`
             : `a message to \`${name}\` without ${key} could not be routed to any partition.`,
         ],
-        help: `make the column required${route.kind === "payload" && route.path.includes("0") ? " with a tuple type such as `[string, ...string[]]`" : ""}, ${route.kind === "pure" ? "give it a default with `??` in the key, " : ""}or send messages that lack it to a separate handler.`,
+        help: `make the column required${route.kind === "payload" && route.path.includes("0") ? " with a tuple type such as `[string, ...string[]]`" : ""}, ${route.kind === "pure" ? "give it a default with `??` in the key, " : ""}or give the case without it a handler of its own.`,
       };
     case "unexported":
     case "throws":
@@ -109,7 +109,7 @@ function explainUncomputable(
         ...common,
         label: `Riven cannot prove that ${key} is deterministic and never throws`,
         scenario: [`each sender picks the partition by evaluating ${key}; it could fail or pick the wrong partition.`],
-        help: "send the key as a column of the message, or compute it in an exported function wrapped in `pure`.",
+        help: "pass the key as a column of the message, or compute it in an exported function wrapped in `pure`.",
       };
   }
 }

@@ -91,7 +91,7 @@ export function explainComputed(
         scenario: [
           `one message can involve entries on two partitions. \`${name}\` runs on only one of them, so it would miss the other entry or create a duplicate.`,
         ],
-        help: "send one message per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop.",
+        help: "use one message or call per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop.",
       };
     case "constant":
       if (key.kind === "literal" && key.value === "hasOwnProperty") {
@@ -140,7 +140,7 @@ function helpForStoredKey(field: string, key: Term, route: Term | undefined, han
     return `use a key from the message here. If this value is the key of its own entry, Riven cannot show that for every entry of \`${field}\`.`;
   const column = handler && columnLike(handler, key, route);
   return column === undefined
-    ? "add the key to the message and use that column here; senders must send the value that the state holds."
+    ? "add the key to the message and use that column here; the caller must pass the value that the state holds."
     : `the message has ${quoteKey(column)}. If the stored key always equals it, use the message's ${quoteKey(column)} here in its place.`;
 }
 
@@ -161,7 +161,7 @@ function columnLike(handler: Handler, key: Term, route: Term | undefined): Term 
 
 /** The planner adds the computed key itself to the help, if it is legal. */
 function helpForDerivedKey(field: string, key: Term, handler: Handler | undefined): string {
-  const asColumn = `send the key as a column of the message and key \`${field}\` by that column`;
+  const asColumn = `pass the key as a column of the message and key \`${field}\` by that column`;
   const problem = isKeyTerm(key) && handler !== undefined ? findRoutingProblem(handler, key)?.kind : undefined;
   const isUntyped = (term: Term): boolean =>
     term.kind === "payload" &&

@@ -46,7 +46,7 @@ function refuseReceivers(step: PartitioningStep, keys: Keys): readonly Diagnosti
       scenario: [
         "two ordered messages from one sender could go to different partitions, and the second could be handled before the first.",
       ],
-      help: "key the state by `from.id`, which keeps each sender on one partition, or remove `@Fifo` if the order does not matter.",
+      help: `${step.original.isService ? "" : "key the state by `from.id`, which keeps each sender on one partition, or "}remove \`@Fifo\` if the order does not matter.`,
     });
   });
 }

@@ -439,8 +439,8 @@ function explainPlacement(
           `${replicated} must run on all partitions, so each initial entry of \`${blocker.field}\` would be processed once per partition instead of once.`,
         ],
         help: blocker.isKnown
-          ? `initialise \`${blocker.field}\` as an empty collection, and add the entries through messages.`
-          : `create \`${blocker.field}\` in the role as an empty collection, instead of receiving or computing it. Add any entries through messages.`,
+          ? `initialise \`${blocker.field}\` as an empty collection, and add the entries in handlers.`
+          : `create \`${blocker.field}\` in the class as an empty collection, instead of receiving or computing it. Add any entries in handlers.`,
       };
     }
     case "recovery": {
@@ -576,7 +576,7 @@ export function describeSortBlocker(
     case "changed":
       return {
         label: `${column} is sorted by a value that the handler changes before it sends the elements`,
-        help: `change the entries before you list and sort them, or after you send ${column}.`,
+        help: `change the entries before you list and sort them, or after you have sent or returned ${column}.`,
       };
     case "several":
       return {

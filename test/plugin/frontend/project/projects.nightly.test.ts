@@ -393,3 +393,56 @@ test.each([
   });
   expect(codes().filter((code) => code === "RVN122" || code === "RVN100")).toEqual(isInState ? ["RVN122"] : []);
 });
+
+describe("a workspace package whose types are compiled declarations", () => {
+  const ways = {
+    "a declaration map": { "shared/dist/index.d.ts.map": { version: 3, sources: ["../src/index.ts"] } },
+    "its tsconfig.json": {
+      "shared/tsconfig.json": {
+        compilerOptions: { composite: true, rootDir: "src", outDir: "dist" },
+        include: ["src"],
+      },
+    },
+  };
+  function write(more: Parameters<typeof writeFiles>[1]): void {
+    writeFiles(root, {
+      "tsconfig.json": { compilerOptions: { ...OPTIONS, rootDir: "p" }, include: ["p"] },
+      "shared/package.json": { name: "shared", type: "module", types: "dist/index.d.ts", main: "dist/index.js" },
+      "shared/src/index.ts": "export function normal(key: string): string { return key.replace(/-.+/, ''); }",
+      "shared/dist/index.d.ts": "export declare function normal(key: string): string;",
+      "shared/dist/index.js": "export function normal(key) { return key.replace(/-.+/, ''); }",
+      "p/protocol.ts": `import { On, Role } from "riven"; import { normal } from "shared";
+        @Role({ external: true }) export abstract class Web {}
+        @Role() export class Store {
+          private readonly all = new Map<string, number>();
+          @On() add({ key }: { key: string }): void { this.all.set(normal(key), 1); }
+        }`,
+      "p/riven.plan.ts": `import { plan } from "riven"; import { Store } from "./protocol.js";
+        export default plan(Store, { main: { into: 2 } });`,
+      ...more,
+    });
+    symlinkSync(join(root, "shared"), join(root, "node_modules/shared"));
+  }
+
+  test.each(Object.entries(ways))("is analysed through %s, and imported by its name", (_, files) => {
+    write(files);
+    expect(emitted("routing.ts")).toMatch(/normal.* from "shared"/);
+    expect([...readInputFiles(join(root, "p")).keys()]).toContain(join(root, "shared/src/index.ts"));
+  });
+
+  test("stays opaque if nothing leads to its sources", () => {
+    write({});
+    expect(codes()).toEqual(["RVN315"]);
+  });
+});
+
+test("a protocol outside the rootDir gets one error, which says so", () => {
+  writeFiles(root, {
+    ...storeProtocol({ ending: ".js" }),
+    "tsconfig.json": { compilerOptions: { ...OPTIONS, rootDir: "src", outDir: "dist" }, include: ["src"] },
+    "src/main.ts": "export {};",
+  });
+  expect(compile(join(root, "p")).diagnostics).toMatchObject([
+    { code: "RVN400", message: expect.stringContaining("`rootDir`") as string },
+  ]);
+});

@@ -21,6 +21,7 @@ import type { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { checkComputedNaN } from "./rules/computedNaN.ts";
 import { refuseApplicationCalls } from "./rules/applicationCalls.ts";
+import { refuseUnknownMessages } from "./rules/unknownMessages.ts";
 import { refuseReordering } from "./rules/messageOrder.ts";
 import { refuseSeparatedRejections } from "./rules/separatedRejection.ts";
 import { independentOf, obscuresMessages } from "./planner/independentErrors.ts";
@@ -94,7 +95,7 @@ export function checkRewrite(
   plans: readonly RequestedPlan[],
   rewrite: Rewrite,
 ): readonly Diagnostic[] {
-  const refusals = [...refuseSeparatedRejections(protocol, rewrite), ...refuseApplicationCalls(protocol, rewrite)];
+  const refusals = [...refuseUnknownMessages(protocol, plans), ...refuseSeparatedRejections(protocol, rewrite), ...refuseApplicationCalls(protocol, rewrite)];
   return refusals.length > 0 ? refusals : refuseReordering(protocol, plans, rewrite);
 }
 

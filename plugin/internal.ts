@@ -94,7 +94,7 @@ export {
   writeCached,
 } from "./describe/prediction.ts";
 export { type PlanText, EMPTY_PLAN, isEmptyPlan, isUneditedPlan, printOptions } from "./describe/printPlan.ts";
-export { declaresUnordered } from "./frontend/read/readPlans.ts";
+export { declaresUnordered } from "./frontend/read/readNetwork.ts";
 export { UNORDERED } from "./model/requestedPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type HandlerFragment, describeFragments } from "./planner/describeFragments.ts";

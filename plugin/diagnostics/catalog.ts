@@ -735,7 +735,7 @@ const entries = {
     name: "messages-reordered",
     severity: "error",
     label: "this may overtake an earlier message",
-    help: 'give both messages one path. If the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
+    help: "give both messages one path, or name them in the plan's `network` if their receiver tolerates either order.",
   },
   RVN381: {
     name: "order-limits-pipelining",

@@ -1,5 +1,6 @@
 /** The diagnostic model. It has no editor types, because the CLI, the editors and the bundlers all render it. */
 import type { Span } from "../model/span.ts";
+import type { UnorderedMessages } from "../model/unorderedMessages.ts";
 import { catalog, type Code, type Severity } from "./catalog.ts";
 
 export type { Severity };
@@ -56,6 +57,8 @@ export interface Diagnostic {
   readonly help: string | undefined;
   /** Untested alternatives to the help. The planner tries them, and adds those that work to the help. */
   readonly planEdits?: readonly PlanEdit[] | undefined;
+  /** For a refusal of the order of messages, the entries that the `network` of the whole plan lacks. */
+  readonly undeclared?: readonly UnorderedMessages[] | undefined;
   /** The offered fixes, best first. */
   readonly fixes: readonly Fix[];
 }

@@ -37,8 +37,8 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN302: [cloneDefault, catchForEachKey],
   RVN305: [nameKeys, addColumn],
   RVN334: [catchForEachKey],
-  RVN335: [giveUpOrder, declareUnordered],
-  RVN380: [routeBySender, declareUnordered],
+  RVN335: [declareUnordered, giveUpOrder],
+  RVN380: [declareUnordered, routeBySender],
 };
 
 /** A service is one partitioned component with one client, and has no plan file. */

@@ -15,6 +15,7 @@ import type { Predictor } from "./predictor.ts";
 import type { Access, ReplyExpression, LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
+import type { UnorderedMessages } from "./unorderedMessages.ts";
 
 /** The rule that makes a step safe, and the facts that it checked, as sentences about the protocol. */
 export interface Proof {
@@ -314,6 +315,8 @@ export interface RewrittenRole {
 /** A protocol after its plans are applied. A role without a plan has the single component `main`. */
 export interface Rewrite {
   readonly roles: readonly RewrittenRole[];
+  /** The exceptions to the order of messages. Absent for a service, and if the whole network is declared unordered. */
+  readonly unordered?: readonly UnorderedMessages[];
 }
 
 /** Returns the components that run the protocol's own code. */

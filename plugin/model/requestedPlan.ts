@@ -6,6 +6,7 @@ import type { Predictor } from "./predictor.ts";
 import type { Handler } from "./protocol.ts";
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
+import type { UnorderedMessages } from "./unorderedMessages.ts";
 
 /** Several segments form a tuple. */
 export type RequestedKey = readonly RequestedKeySegment[];
@@ -57,11 +58,23 @@ export interface RequestedPlan {
   readonly components: readonly RequestedComponent[];
   /** The plan's file has the declaration {@link UNORDERED}. */
   readonly isUnordered?: true;
+  /** The messages that the file names instead. All of its plans have the same. */
+  readonly network?: RequestedNetwork;
   /** `@Service` implies the plan, which has no file. */
   readonly isService?: true;
 }
 
-/** The statement by which an author says that the protocol tolerates reordering. */
+export interface RequestedNetwork {
+  readonly entries: readonly RequestedUnordered[];
+  /** The list. */
+  readonly span: Span;
+}
+
+export interface RequestedUnordered extends UnorderedMessages {
+  readonly span: Span;
+}
+
+/** The statement by which an author says that no message needs an order. */
 export const UNORDERED = 'export const network = "unordered";';
 
 /** Tests whether `borrows` names a handler, or the method of which it is a variant. */

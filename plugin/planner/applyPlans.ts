@@ -59,7 +59,9 @@ export function applyPlans(
       return applied.role;
     });
   const complete = addFronts(protocol, plans, roles, options.force === true);
-  return { rewrite: complete.rewrite, diagnostics: [...diagnostics, ...complete.diagnostics] };
+  const keepsOrder = plans.some(({ isUnordered, isService }) => isUnordered !== true && isService !== true);
+  const rewrite = keepsOrder ? { ...complete.rewrite, unordered: plans[0]?.network?.entries ?? [] } : complete.rewrite;
+  return { rewrite, diagnostics: [...diagnostics, ...complete.diagnostics] };
 }
 
 /** Applies the plans of an author. Where handlers cannot move, their pure calls may; see {@link asFront}. */

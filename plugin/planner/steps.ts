@@ -11,7 +11,7 @@ import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, overlap, type Span } from "../model/span.ts";
 import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
 import { declarationsIn, type Predictor } from "../model/predictor.ts";
-import { refuseReordering } from "../rules/messageOrder.ts";
+import { refuseFirstReordering } from "../rules/messageOrder.ts";
 
 /** The number of partitions that a step requests. The choice does not affect its safety. */
 export const STEP_PARTITIONS = 3;
@@ -104,7 +104,7 @@ export class StepTrials {
     const { components, refusals: all } = decidePlan(protocol, extended);
     const refusals = all.filter(({ severity }) => severity === "error" || !allowsWarnings);
     if (refusals.length === 0 && options.keepsOrder === true)
-      refusals.push(...refuseReordering(protocol, [extended], { roles: [{ role: role.name, components }] }));
+      refusals.push(...refuseFirstReordering(protocol, extended, components));
     const component = refusals.length === 0 ? components.find(({ name }) => name === step.component) : undefined;
     return { step, component, components, refusals };
   }

@@ -5,7 +5,7 @@ import type { Predictor } from "../model/predictor.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import { requestedColumn, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
-import { refuseReordering } from "../rules/messageOrder.ts";
+import { refuseFirstReordering } from "../rules/messageOrder.ts";
 import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
 import { applyPlans } from "./applyPlans.ts";
 
@@ -42,8 +42,7 @@ export function tryPlan(protocol: Protocol, role: Role, requests: readonly Compo
 /** Adds the refusal that a legal trial would get in a plan which does not declare the network unordered. */
 export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Trial {
   if (!isLegal(trial)) return trial;
-  const rewrite = { roles: [{ role: role.name, components: trial.components }] };
-  return { ...trial, refusals: refuseReordering(protocol, [toRequestedPlan(role, trial.requests)], rewrite) };
+  return { ...trial, refusals: refuseFirstReordering(protocol, toRequestedPlan(role, trial.requests), trial.components) };
 }
 
 /** Returns the warnings that a build would give because a step of a legal trial gains nothing. */

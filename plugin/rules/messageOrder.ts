@@ -13,7 +13,7 @@
  *     @Ask() finish() { return this.text; }
  *
  * Precondition, unless the plan declares the network unordered. If two messages have one sender and one receiver, and
- * have an order (see `Ordering`), then they take the same path, or they commute:
+ * have an order (see `Ordering`), then they take the same path, or they commute, or the plan's `network` names the pair:
  * - Into the role, the path leads through the front to the instance that has the state.
  * - Out of the role, it leads from the instance at which the activation enters to the one that sends.
  * - A loop over partitioned entries has lost the order of its iterations, so its sends must commute.
@@ -21,6 +21,11 @@
  * Argument. Links and inboxes keep their order, so only messages on different paths change places. Each conflict of
  * two messages implies equal routing keys at every hop, and hence one path. Messages on different paths therefore have
  * no conflict: swapping them changes no state, and at most swaps further messages, for which the same holds.
+ *
+ * The receiver sees a permutation of the original's sequence, which results from swapping each inverted pair once, while
+ * the two are adjacent. So it is enough to consider pairs, and an entry of `network` is the author's claim that one such
+ * swap is harmless, with all that follows from it. An entry with `unlessSame` claims nothing for two messages that agree
+ * in its columns. Those are checked as before, with that agreement as a further equality.
  *
  * The state of a client is unknown. Two messages to it count as commuting if they name different values of a key that the
  * plan has written, and no state of the role has put them in sequence. Calls of a port have no columns, and never commute.
@@ -45,14 +50,18 @@ import {
   sendsForEachEntry,
   type Fork,
   type Hop,
+  type LoopOverEntries,
 } from "../analysis/paths/hops.ts";
 import {
   haveOrder,
   inputsOf,
+  messagesOfInput,
+  messagesOfOutput,
   orderingOfOutput,
   orderingOfTarget,
   outputsOf,
   sendersOf,
+  type NamedMessage,
   type Ordering,
   type OutgoingMessage,
   type ReceivingCode,
@@ -60,9 +69,11 @@ import {
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
-import type { RequestedPlan } from "../model/requestedPlan.ts";
-import type { Term } from "../model/term.ts";
-import { describeInput, describeOutput, hasChosenKey, refuseFork, refuseLoop } from "./messageOrderRefusals.ts";
+import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
+import { sameTerm, type Term } from "../model/term.ts";
+import { groupPairs } from "../model/unorderedMessages.ts";
+import { describeInput, describeOutput, hasChosenKey, refuse, type Cause } from "./messageOrderRefusals.ts";
+import { narrowestPairs, undeclaredOf, type Reordering, type Undeclared } from "./neededDeclarations.ts";
 
 interface RoleWithPlan {
   readonly protocol: Protocol;
@@ -73,20 +84,52 @@ interface RoleWithPlan {
 
 const SAME_SENDER: Equalities = [[SENDER, SENDER]];
 
-/** Returns at most one refusal for each role. The other rules must have accepted the plans. */
+/**
+ * Returns at most one refusal for each role, with all that the plan must declare. The other rules must have accepted
+ * the plans.
+ */
 export function refuseReordering(
   protocol: Protocol,
   plans: readonly RequestedPlan[],
   { roles }: Rewrite,
 ): readonly Diagnostic[] {
-  return roles.flatMap(({ role: name, components }) => {
-    const role = findRole(protocol, name);
-    const plan = plans.find((candidate) => candidate.role === name);
-    if (role === undefined || plan === undefined || plan.isUnordered === true) return [];
-    if (components.length === 1 && components[0]?.partitioning === undefined) return [];
-    const planned = { protocol, role, plan, components };
-    return checkInputs(planned) ?? checkLoops(planned) ?? checkOutputs(planned) ?? [];
+  const found = roles.flatMap(({ role, components }) => {
+    const plan = plans.find((candidate) => candidate.role === role);
+    return plan === undefined ? [] : { plan, places: [...findUndeclared(protocol, plan, components)] };
   });
+  const needed = narrowestPairs(found.flatMap(({ places }) => places));
+  const undeclared = groupPairs([...new Set(needed.values())]);
+  return found.flatMap(({ plan, places }) => {
+    const [first] = places;
+    if (first === undefined) return [];
+    const entries = groupPairs([...new Set(places.flatMap((place) => needed.get(place) ?? []))]);
+    return { ...refuse(plan, first.cause, { entries, key: needed.get(first)?.key ?? [] }), undeclared };
+  });
+}
+
+/** Stops at the first reordering, for a search that tries many plans. The refusal lists nothing to declare. */
+export function refuseFirstReordering(
+  protocol: Protocol,
+  plan: RequestedPlan,
+  components: readonly Component[],
+): readonly Diagnostic[] {
+  const [first] = findUndeclared(protocol, plan, components);
+  if (first === undefined) return [];
+  return [refuse(plan, first.cause, { entries: [], key: narrowestPairs([first]).get(first)?.key ?? [] })];
+}
+
+function* findUndeclared(
+  protocol: Protocol,
+  plan: RequestedPlan,
+  components: readonly Component[],
+): Generator<Undeclared<Cause>> {
+  const role = findRole(protocol, plan.role);
+  if (role === undefined || plan.isUnordered === true) return;
+  if (components.length === 1 && components[0]?.partitioning === undefined) return;
+  for (const check of [checkInputs, checkLoops, checkOutputs]) {
+    for (const reordering of check({ protocol, role, plan, components }))
+      yield* undeclaredOf(reordering, plan.network?.entries ?? []);
+  }
 }
 
 /** Tests whether one of two inputs of a role must not bypass a front through which the other passes. */
@@ -108,16 +151,20 @@ function findOrderedSender(
   return common.find((sender) => !isByState || findRole(protocol, sender)?.external !== true);
 }
 
-function checkInputs(planned: RoleWithPlan): Diagnostic | undefined {
-  const { protocol, role, plan } = planned;
+function* checkInputs(planned: RoleWithPlan): Generator<Reordering<Cause>> {
+  const { protocol, role } = planned;
   for (const pair of pairsOf(inputsOf(protocol, role))) {
     const sender = findOrderedSender(protocol, pair);
-    const found = sender === undefined ? undefined : (forkInFront(planned, pair) ?? forkAtEntry(planned, pair));
-    if (sender === undefined || found === undefined) continue;
-    const [earlier, later] = [describeInput(pair[0]), describeInput(pair[1])];
-    return refuseFork(plan, { earlier, later, sender, receiver: role.name, ...found });
+    if (sender === undefined) continue;
+    const causeGiven = (given: Equalities): Cause | undefined => {
+      const known = [...SAME_SENDER, ...given];
+      const found = forkInFront(planned, pair, known) ?? forkAtEntry(planned, pair, known);
+      if (found === undefined) return undefined;
+      const [earlier, later] = [describeInput(pair[0]), describeInput(pair[1])];
+      return { kind: "fork", earlier, later, sender, receiver: role.name, ...found };
+    };
+    yield { messages: () => [messagesOfInput(protocol, pair[0]), messagesOfInput(protocol, pair[1])], causeGiven };
   }
-  return undefined;
 }
 
 interface ForkWithConflict {
@@ -128,15 +175,16 @@ interface ForkWithConflict {
 function forkInFront(
   planned: RoleWithPlan,
   pair: readonly [ReceivingCode, ReceivingCode],
+  given: Equalities,
 ): ForkWithConflict | undefined {
   const { protocol, role, plan, components } = planned;
   const [first, second] = [hopsInFront(components, pair[0]), hopsInFront(components, pair[1])];
-  if (findFork(first, second, SAME_SENDER) === undefined) return undefined;
+  if (findFork(first, second, given) === undefined) return undefined;
   for (const conflict of conflictsOfTargets(protocol, role, pair)) {
     const fork = findFork(first, second, [
       ...conflict.equalities,
       ...writtenColumns(plan, [...first, ...second], conflict),
-      ...SAME_SENDER,
+      ...given,
     ]);
     if (fork !== undefined) return { fork, conflict };
   }
@@ -147,6 +195,7 @@ function forkInFront(
 function forkAtEntry(
   { role, components }: RoleWithPlan,
   pair: readonly [ReceivingCode, ReceivingCode],
+  given: Equalities,
 ): ForkWithConflict | undefined {
   const [first, second] = [hopsAtEntry(components, pair[0].handler), hopsAtEntry(components, pair[1].handler)];
   const hops = [...first, ...second];
@@ -158,7 +207,7 @@ function forkAtEntry(
   if (isSafe()) return undefined;
   for (const conflict of conflictsInState(role, ...pair)) {
     if (isSafe(conflict.field)) continue;
-    const fork = findFork(first, second, [...conflict.equalities, ...SAME_SENDER]);
+    const fork = findFork(first, second, [...conflict.equalities, ...given]);
     if (fork !== undefined) return { fork, conflict };
   }
   return undefined;
@@ -173,25 +222,55 @@ function isWrittenDownstream(role: Role, components: readonly Component[], field
 }
 
 /** Checks sends such as `for (const user of this.waiting.keys()) this.hall.admit({ user })`. */
-function checkLoops({ protocol, role, plan, components }: RoleWithPlan): Diagnostic | undefined {
-  for (const output of role.handlers.flatMap((handler) => outputsOf(protocol, { handler }))) {
-    if (output.kind !== "send" || orderingOfOutput(protocol, output) === "none") continue;
-    const component = pathsOf(components, output)[0]?.at(-1)?.component;
-    const request = plan.components.find(({ name }) => name === component?.name);
-    if (component === undefined || request === undefined || request.order !== undefined) continue;
-    const forward = component.forwards.find(
-      ({ effects, handler }) => handler === output.handler.name && effects.includes(output.send.id),
-    );
-    // Partitions that each sort their own entries still send in no common order.
-    const isDivided = sendsForEachEntry(component, output, forward);
-    const loop = loopsOverEntries(component, output.send).find(({ isSorted }) => isDivided || !isSorted);
-    if (loop === undefined && !isDivided) continue;
-    for (const conflict of conflictsOfOutputs(protocol, [output, output])) {
-      const needsSameEntry = loop !== undefined && areEqual(loop.key, loop.key, conflict.equalities);
-      if (!needsSameEntry) return refuseLoop(plan, request, output, { field: loop?.field, isDivided }, conflict);
+function* checkLoops(planned: RoleWithPlan): Generator<Reordering<Cause>> {
+  const { protocol, role } = planned;
+  for (const handler of role.handlers) {
+    const sends = outputsOf(protocol, { handler }).flatMap((output) => sendInLoop(planned, output) ?? []);
+    for (const [first, second] of pairsOf(sends)) {
+      const { output, request, loop, isDivided } = first;
+      const isSameLoop = loop !== undefined && second.loop !== undefined && sameTerm(loop.key, second.loop.key);
+      // Two sends that every partition performs are left to checkOutputs.
+      if (first !== second && (isDivided || !isSameLoop || output.receiver !== second.output.receiver)) continue;
+      const causeGiven = (given: Equalities): Cause | undefined => {
+        for (const conflict of conflictsOfOutputs(protocol, [output, second.output])) {
+          const needsSameEntry = loop !== undefined && areEqual(loop.key, loop.key, [...conflict.equalities, ...given]);
+          if (!needsSameEntry) return { kind: "loop", request, output, field: loop?.field, isDivided, conflict };
+        }
+        return undefined;
+      };
+      yield { messages: () => messagesOfOutputs(protocol, first, second), causeGiven };
     }
   }
-  return undefined;
+}
+
+interface SendInLoop {
+  readonly output: Extract<OutgoingMessage, { kind: "send" }>;
+  readonly request: RequestedComponent;
+  readonly loop: LoopOverEntries | undefined;
+  readonly isDivided: boolean;
+}
+
+/** Describes an output that a loop sends in an order which the partitioning has lost. */
+function sendInLoop({ protocol, plan, components }: RoleWithPlan, output: OutgoingMessage): SendInLoop | undefined {
+  if (output.kind !== "send" || orderingOfOutput(protocol, output) === "none") return undefined;
+  const component = pathsOf(components, output)[0]?.at(-1)?.component;
+  const request = plan.components.find(({ name }) => name === component?.name);
+  if (component === undefined || request === undefined || request.order !== undefined) return undefined;
+  const forward = component.forwards.find(
+    ({ effects, handler }) => handler === output.handler.name && effects.includes(output.send.id),
+  );
+  // Partitions that each sort their own entries still send in no common order.
+  const isDivided = sendsForEachEntry(component, output, forward);
+  const loop = loopsOverEntries(component, output.send).find(({ isSorted }) => isDivided || !isSorted);
+  return loop === undefined && !isDivided ? undefined : { output, request, loop, isDivided };
+}
+
+function messagesOfOutputs(
+  protocol: Protocol,
+  first: { readonly output: OutgoingMessage },
+  second: { readonly output: OutgoingMessage },
+): readonly [readonly NamedMessage[], readonly NamedMessage[]] {
+  return [messagesOfOutput(protocol, first.output), messagesOfOutput(protocol, second.output)];
 }
 
 interface RoutedOutput {
@@ -200,8 +279,8 @@ interface RoutedOutput {
   readonly path: readonly Hop[];
 }
 
-function checkOutputs(planned: RoleWithPlan): Diagnostic | undefined {
-  const { protocol, role, plan, components } = planned;
+function* checkOutputs(planned: RoleWithPlan): Generator<Reordering<Cause>> {
+  const { protocol, role, components } = planned;
   const routed = role.handlers
     .flatMap((handler) => outputsOf(protocol, { handler }))
     .flatMap((output) => {
@@ -211,14 +290,17 @@ function checkOutputs(planned: RoleWithPlan): Diagnostic | undefined {
   for (const [first, second] of pairsOf(routed)) {
     const { receiver } = first.output;
     if (second.output.receiver !== receiver) continue;
-    for (const given of conditionsOfOrder(role, first, second)) {
-      const found = forkOfOutputs(planned, first, second, given);
-      if (found === undefined) continue;
-      const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
-      return refuseFork(plan, { earlier, later, sender: role.name, receiver: receiver.name, ...found });
-    }
+    const causeGiven = (given: Equalities): Cause | undefined => {
+      for (const condition of conditionsOfOrder(role, first, second)) {
+        const found = forkOfOutputs(planned, first, second, [...condition, ...given]);
+        if (found === undefined) continue;
+        const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
+        return { kind: "fork", earlier, later, sender: role.name, receiver: receiver.name, ...found };
+      }
+      return undefined;
+    };
+    yield { messages: () => messagesOfOutputs(protocol, first, second), causeGiven };
   }
-  return undefined;
 }
 
 /** Yields the conditions under which the original sends two outputs in an order that the receiver may rely on. */

@@ -16,8 +16,9 @@ import type { OutgoingMessage, ReceivingCode } from "../analysis/paths/messages.
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Role } from "../model/protocol.ts";
-import { UNORDERED, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
+import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { isSameSpan, type Span } from "../model/span.ts";
+import { printEntry, type UnorderedMessages } from "../model/unorderedMessages.ts";
 import { headline } from "./wording.ts";
 
 interface Message {
@@ -26,7 +27,10 @@ interface Message {
   readonly span: Span;
 }
 
-interface Reordering {
+export type Cause = ForkedPaths | LostLoopOrder;
+
+interface ForkedPaths {
+  readonly kind: "fork";
   readonly earlier: Message;
   readonly later: Message;
   readonly sender: string;
@@ -35,10 +39,45 @@ interface Reordering {
   readonly conflict: OrderConflict;
 }
 
-/** Adds the last resort to a help. A service has no file that could hold the declaration. */
-function orDeclare({ isService }: RequestedPlan, help: string): string {
-  if (isService === true) return help;
-  return `${help} If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`;
+interface LostLoopOrder {
+  readonly kind: "loop";
+  readonly request: RequestedComponent;
+  readonly output: Extract<OutgoingMessage, { kind: "send" }>;
+  readonly field: string | undefined;
+  /** Every partition runs the loop for its own entries. */
+  readonly isDivided: boolean;
+  readonly conflict: OrderConflict;
+}
+
+interface Needed {
+  /** All that the plan of this role lacks. */
+  readonly entries: readonly UnorderedMessages[];
+  /** The columns that keep the two reported messages in order if they are equal. */
+  readonly key: readonly string[];
+}
+
+export function refuse(plan: RequestedPlan, cause: Cause, { entries, key }: Needed): Diagnostic {
+  const refusal = cause.kind === "fork" ? refuseFork(plan, cause, key) : refuseLoop(plan, cause);
+  // A service has no file that could hold the declaration.
+  if (plan.isService === true || entries.length === 0) return refusal;
+  const checks = entries.map((entry) => `\`${printEntry(entry)}\`: ${describeClaim(entry)}`);
+  const [these, them] = entries.length === 1 ? ["this entry", "it"] : ["these entries", "them"];
+  const declare = `check ${these}, and add ${them} to the list \`export const network\` of the plan.`;
+  const otherwise = refusal.help === undefined ? "" : ` If the order matters, ${refusal.help}`;
+  return { ...refusal, help: `${declare} ${checks.join(" ")}${otherwise}` };
+}
+
+/** Says what must hold at the receiver for an entry to be true. */
+export function describeClaim({ unordered, with: others, unlessSame }: UnorderedMessages): string {
+  const list = (names: readonly string[], conjunction: string): string =>
+    names.map((name) => `\`${name}\``).join(` ${conjunction} `);
+  const some = (names: readonly string[]): string => (names.length === 1 ? list(names, "") : "any of these");
+  const pair =
+    others === undefined
+      ? `${unordered.length === 1 ? "two" : "any two"} of these messages`
+      : `${some(unordered)} and ${others.length === 1 ? some(others) : "any in `with`"}`;
+  const condition = unlessSame === undefined ? "" : `, if they differ in ${list(unlessSame, "or")}`;
+  return `the receiver must be correct when ${pair} from one sender arrive in either order${condition}.`;
 }
 
 export function describeInput({ handler, request }: ReceivingCode): Message {
@@ -61,7 +100,7 @@ export function describeOutput(role: Role, output: OutgoingMessage): Message {
   }
 }
 
-export function refuseFork(plan: RequestedPlan, reordering: Reordering): Diagnostic {
+function refuseFork(plan: RequestedPlan, reordering: ForkedPaths, key: Needed["key"]): Diagnostic {
   const { earlier, later, sender, receiver, fork, conflict } = reordering;
   const overtaken = earlier.name === later.name ? "an earlier one" : earlier.name;
   const message = headline(
@@ -82,23 +121,17 @@ export function refuseFork(plan: RequestedPlan, reordering: Reordering): Diagnos
     scenario: [
       `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`. With it, either may arrive first, and ${describeConflict(conflict)}.`,
     ],
-    help: orDeclare(plan, helpFor(plan, fork, conflict)),
+    help: plan.isService === true ? helpForService(conflict) : helpFor(plan, reordering, key),
   });
 }
 
-export function refuseLoop(
-  plan: RequestedPlan,
-  request: RequestedComponent,
-  { send, receiver }: Extract<OutgoingMessage, { kind: "send" }>,
-  { field, isDivided }: { readonly field: string | undefined; readonly isDivided: boolean },
-  conflict: OrderConflict,
-): Diagnostic {
+function refuseLoop(plan: RequestedPlan, { request, output, field, isDivided, conflict }: LostLoopOrder): Diagnostic {
+  const { send, receiver } = output;
   const entries = field === undefined ? "the entries" : `\`${field}\``;
   // Partitions that each sort their own entries still send in no common order.
   const sort = isDivided
     ? "send the entries in one message, as a list that is sorted by key"
     : "sort the entries by their keys";
-  const options = plan.isService === true ? "`@Service`" : `\`${request.name}\``;
   const refusal = `cannot partition \`${request.name}\``;
   const message = headline(`${refusal}: \`${send.message}\` is sent in the order of ${entries}`, refusal);
   return createDiagnostic("RVN335", message, send.span, {
@@ -108,7 +141,7 @@ export function refuseLoop(
       "two partitions each insert an entry, and neither knows which was first.",
       `\`${receiver.name}\` receives the messages in another order, and ${describeConflict(conflict)}.`,
     ],
-    help: orDeclare(plan, `${sort}, or add \`order: "any"\` to ${options} if any order will do.`),
+    help: plan.isService === true ? `${sort}, or add \`order: "any"\` to \`@Service\` if any order will do.` : `${sort}.`,
   });
 }
 
@@ -125,17 +158,39 @@ export function hasChosenKey({ components }: RequestedPlan, { component, at }: H
   return typeof at !== "string" && request?.into !== undefined && request.by === undefined;
 }
 
-function helpFor(plan: RequestedPlan, [first, second]: Fork, { observer }: OrderConflict): string {
-  const front = [first, second].find((hop) => hop?.component.ahead !== undefined)?.component;
-  if (front !== undefined) return `give \`${front.name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
+/** Says how to give both messages one path. */
+function helpFor(plan: RequestedPlan, { fork, conflict, earlier, later }: ForkedPaths, key: Needed["key"]): string {
+  const [first, second] = fork;
+  const { observer } = conflict;
+  const front = fork.find((hop) => hop?.component.ahead !== undefined);
+  if (front !== undefined) {
+    const { name } = front.component;
+    const isBySender = typeof front.at !== "string" && front.at.every(({ kind }) => kind === "sender");
+    return isBySender ? `remove \`${name}\`.` : `give \`${name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
+  }
   if (first === undefined || first.component !== second?.component) return "keep both in one component.";
-  if (observer.isPort === true)
-    return "route both by the key of the state that they use, or call the port from one instance.";
+  const name = `\`${first.component.name}\``;
+  if (first.isParked === true || second.isParked === true) return `keep the code of ${name} with the state that it awaits.`;
+  if (observer.external && observer.isPort !== true && hasChosenKey(plan, first) && key.length > 0)
+    return `give ${name} a key with \`by\`. Only the messages for one key then keep their order.`;
+  if (fork.every((hop) => hop !== undefined && rotatesAt(plan, hop))) return `give ${name} a key with \`by\`.`;
+  const undivided = `do not partition ${name}.`;
+  if (observer.isPort === true) return `call the port from a component that is not partitioned.`;
   const hasKeys = typeof first.at !== "string" && typeof second.at !== "string";
-  if (observer.external && hasChosenKey(plan, first))
-    return `give \`${first.component.name}\` a key with \`by\`. Only the messages for one key then keep their order.`;
-  if (hasKeys && observer.external) return "put the routing key into both messages, in a column of the same name.";
-  return "route both by one key, such as that of the receiver's state, or combine them into one message.";
+  if (hasKeys && observer.external && key.length === 0 && conflict.columns !== undefined)
+    return `put the key of ${name} into ${earlier.name === later.name ? "the message" : "both messages, in a column of the same name"}, or ${undivided}`;
+  return earlier.name === later.name ? undivided : `combine the two into one message, or ${undivided}`;
+}
+
+/** Tests for a component whose partitions take turns, because the plan gives it no key. */
+function rotatesAt({ components }: RequestedPlan, { component, at }: Hop): boolean {
+  return at === "any" && components.some(({ name, by, moves }) => name === component.name && !by && moves !== undefined);
+}
+
+/** A service has one component, and no plan in which to move code or to name messages. */
+function helpForService({ observer }: OrderConflict): string {
+  const action = observer.isPort === true ? `calls \`${observer.name}\`` : "sends these messages";
+  return `return the data instead, so that the application ${action} in the order that it needs.`;
 }
 
 function describeHop(hop: Hop | undefined, other: Hop | undefined): string {

@@ -1,6 +1,6 @@
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import { reuseAnalysis } from "../../plugin/frontend/read/analyseRoles.ts";
-import { declaresUnordered } from "../../plugin/frontend/read/readPlans.ts";
+import { declaresUnordered } from "../../plugin/frontend/read/readNetwork.ts";
 import { UNORDERED } from "../../plugin/model/requestedPlan.ts";
 import type { CompileOptions } from "../../plugin/compileOptions.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";

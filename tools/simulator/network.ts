@@ -59,6 +59,7 @@ type Delay = (link: Link, now: number) => number;
 type TransmitHook = (arrival: Arrival, next: (arrival: Arrival) => void) => void;
 
 export class Network {
+  readonly hasOrderedLinks: boolean;
   readonly #intercept: TransmitHook;
   readonly #fifoHandlers: ReadonlyMap<string, ReadonlySet<string>>;
   #clogs: readonly Clog[] = [];
@@ -67,7 +68,8 @@ export class Network {
   #delay: Delay | undefined;
   #now = 0;
 
-  constructor(deployment: Deployment, intercept: TransmitHook) {
+  constructor(deployment: Deployment, intercept: TransmitHook, hasOrderedLinks = false) {
+    this.hasOrderedLinks = hasOrderedLinks;
     this.#fifoHandlers = fifoHandlers(deployment);
     this.#intercept = intercept;
   }
@@ -100,7 +102,8 @@ export class Network {
     const { origin, destination, content } = packet;
     const { handler, stream: forwards } = content.outgoing;
     const isFifo = this.#fifoHandlers.get(destination.role)?.has(handler) === true;
-    const order = isFifo && forwards === undefined ? "fifo" : forwards?.channel;
+    const channel = isFifo && forwards === undefined ? "fifo" : forwards?.channel;
+    const order = this.hasOrderedLinks ? "link" : channel;
     // A link keeps the order of repeatable forwards too, but the rule that chooses that channel must not rely on it.
     const isUnordered = order === "repeatable" && content.kind === "forward" && !isFifo;
     const arrival: Arrival = {
@@ -124,7 +127,7 @@ export class Network {
     this.#inFlight.unshift(arrival);
   }
 
-  /** Returns the packets that may arrive now. Only forwards on channels and messages to `@Fifo` handlers are ordered. */
+  /** Returns the packets that may arrive now. A packet waits for the earlier ones of its stream. */
   arrivals(): Arrival[] {
     if (this.#clogs.length === 0 && !this.#hasOrder && this.#delay === undefined) return [...this.#inFlight];
     const begun = new Set<string | undefined>();

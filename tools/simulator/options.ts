@@ -22,6 +22,12 @@ export interface SimulationOptions {
    * @defaultValue 100,000
    */
   readonly maxSteps?: number | undefined;
+  /**
+   * Every link between two instances keeps its order, as a real one does. Otherwise only channels and `@Fifo` do.
+   *
+   * @defaultValue false
+   */
+  readonly hasOrderedLinks?: boolean | undefined;
   /** Creates hooks that observe or alter the events of the run. */
   readonly interceptor?: InterceptorFactory | undefined;
   readonly watch?: Watch | undefined;

@@ -7,6 +7,7 @@ import type { Reach } from "./reach.ts";
  * - `cycle`: the activation order has a cycle, so no run of the original has this order.
  * - `replay mismatch`: the original, replayed in the same order, sends or reads something different.
  * - `lost wake-up`: the original sends a message that the rewritten system has not sent at quiescence.
+ * - `reordering`: two messages that do not commute have changed places, although one link carries both in the original.
  * - `invariant`: an invariant of the system does not hold.
  * - `durability`: a message depended on state that was not on stable storage, or durable state was lost.
  * - `assumption`: two messages contradict a `@Determines` declaration.
@@ -20,6 +21,7 @@ export const VIOLATION_KINDS = [
   "cycle",
   "replay mismatch",
   "lost wake-up",
+  "reordering",
   "invariant",
   "durability",
   "assumption",

@@ -184,6 +184,11 @@ export const keyColumnsOf = memoise(({ payload }: Handler): readonly Term[] =>
   (payload?.columns ?? []).filter(({ keyable }) => keyable).map(({ path }) => ({ kind: "payload", path })),
 );
 
+/** Lists the same columns as a plan writes them. */
+export function keyPathsOf({ payload }: Handler): readonly string[] {
+  return (payload?.columns ?? []).filter(({ keyable }) => keyable).map(({ path }) => path.join("."));
+}
+
 function commonColumns(first: Handler, second: Handler): Equalities {
   const common = keyColumnsOf(first).filter((column) => keyColumnsOf(second).some((other) => sameTerm(column, other)));
   return common.map((column) => [column, column]);

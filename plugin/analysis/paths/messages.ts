@@ -21,8 +21,10 @@ import {
   isFifo,
   sendsIn,
 } from "../../model/protocol.ts";
-import { memoise } from "../../model/term.ts";
+import { memoise, type Term } from "../../model/term.ts";
+import type { MessageType } from "../../model/unorderedMessages.ts";
 import { receiversOf } from "../../model/variants.ts";
+import { sentAs } from "../dependencies/inferDependencies.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
 
 /** The code that a message starts: a whole handler or, for a reply, the part after its request. */
@@ -197,6 +199,31 @@ export function targetsOf(protocol: Protocol, output: OutgoingMessage): readonly
         return requests.map((request) => ({ handler, request }));
       });
   }
+}
+
+/** A message as a plan names it, at one place in the code. */
+export interface NamedMessage extends MessageType {
+  /** Returns the term that a column has in the activation at that place, if it is known. */
+  readonly valueOf: (column: string) => Term | undefined;
+}
+
+export function messagesOfInput(protocol: Protocol, { handler, request }: ReceivingCode): readonly NamedMessage[] {
+  if (request === undefined) return [{ handler, isReply: false, valueOf: columnTerm }];
+  const valueOf = (column: string): Term | undefined => sentAs(request, columnTerm(column));
+  const asked = receiversOf(protocol, handler, request).filter(isAsked);
+  return asked.map((one) => ({ handler: one, isReply: true, valueOf }));
+}
+
+export function messagesOfOutput(protocol: Protocol, output: OutgoingMessage): readonly NamedMessage[] {
+  if (output.kind === "reply") return [{ handler: output.handler, isReply: true, valueOf: columnTerm }];
+  const valueOf = (column: string): Term | undefined =>
+    output.kind === "send" ? sentAs(output.send, columnTerm(column)) : undefined;
+  const targets = targetsOf(protocol, output).flatMap((target) => messagesOfInput(protocol, target));
+  return targets.map((target) => ({ ...target, valueOf }));
+}
+
+function columnTerm(column: string): Term {
+  return { kind: "payload", path: column.split(".") };
 }
 
 /** In a loop, the code before a request also follows a reply. */

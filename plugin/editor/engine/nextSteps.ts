@@ -20,8 +20,8 @@ import { decidePlan, identifySplit, toRequestedPlan } from "../../planner/trial.
 /** Returns the plan of a role. An empty one has the declaration about order too, which holds for the whole file. */
 export function planOf(plans: readonly RequestedPlan[], role: Role): RequestedPlan {
   const declared = plans.find((plan) => plan.role === role.name);
-  const isUnordered = plans.some((plan) => plan.isUnordered === true);
-  return declared ?? { ...toRequestedPlan(role, []), ...(isUnordered && { isUnordered }) };
+  const { isUnordered, network } = plans[0] ?? {};
+  return declared ?? { ...toRequestedPlan(role, []), ...(isUnordered && { isUnordered }), ...(network && { network }) };
 }
 
 /**

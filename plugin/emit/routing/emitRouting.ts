@@ -40,6 +40,7 @@ import { continuesIn } from "./continuesIn.ts";
 import { printBorrows, printLending } from "./loanRoutes.ts";
 import { printOwners } from "./owners.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
+import { printUnordered } from "./unorderedRoutes.ts";
 import { RoutingNames } from "./routingNames.ts";
 import { printShares, printSinks } from "./stateShares.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
@@ -70,6 +71,7 @@ export function emitRouting(
   const body = [
     "export const routing: RoutingTable = {",
     ...(messages === undefined ? [] : [`  messages: ${JSON.stringify(messages)},`]),
+    ...printUnordered(protocol, rewrite),
     "  roles: {",
     ...roles,
     "  },",

@@ -5,13 +5,14 @@
 import { Node, type CallExpression, type Expression } from "ts-morph";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestName } from "../../diagnostics/nearestName.ts";
-import { UNORDERED, type RequestedPlan } from "../../model/requestedPlan.ts";
+import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import { symbolOf } from "../syntax/declarationOf.ts";
 import { readComponents } from "./readComponents.ts";
+import { readNetwork } from "./readNetwork.ts";
 import { readServicePlan } from "./readServices.ts";
 import { Reporter, type Report } from "../reporter.ts";
-import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
+import { withoutAssertions } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
@@ -45,8 +46,8 @@ export function readPlans(open: OpenProject, roles: readonly DecoratedClass[]): 
     });
     return { plans: [], diagnostics };
   }
-  const isUnordered = declaresUnordered(open, report);
-  const calls = planCalls(exported.getExpression(), isUnordered, report);
+  const network = readNetwork(open, report);
+  const calls = planCalls(exported.getExpression(), network === "unordered", report);
   const plans: RequestedPlan[] = [];
   for (const call of calls) {
     const role = plannedRole(call, roles, report);
@@ -65,24 +66,10 @@ export function readPlans(open: OpenProject, roles: readonly DecoratedClass[]): 
       role: role.name,
       span: spanOf(call, open.root),
       components: readComponents(call, role, open, report),
-      ...(isUnordered && { isUnordered }),
+      ...(network === "unordered" ? { isUnordered: true } : network && { network }),
     });
   }
   return { plans, diagnostics };
-}
-
-/** Tests whether the plan's file has the declaration {@link UNORDERED}. */
-export function declaresUnordered({ plan }: OpenProject, report?: Report): boolean {
-  const declaration = plan?.getVariableDeclaration("network");
-  if (declaration?.getVariableStatement()?.hasExportKeyword() !== true) return false;
-  const value = declaration.getInitializer();
-  const literal = value && literalOf(value);
-  if (literal?.kind === "literal" && literal.value === "unordered") return true;
-  report?.("RVN410", '`network` must be `"unordered"`', value ?? declaration, {
-    label: "not a valid value",
-    help: `write \`${UNORDERED}\`, or remove the declaration.`,
-  });
-  return false;
 }
 
 /** Lists the `plan` calls in the default export. */

@@ -307,5 +307,15 @@ export interface RoutingTable {
    * connect.
    */
   readonly messages?: string;
+  /** If present, the verifier tests that the rewrite keeps the order of all other messages. No host reads it. */
+  readonly unordered?: readonly UnorderedRoute[];
   readonly roles: { readonly [role: string]: RoleRoutes };
+}
+
+/** A message of `first` and one of `second`, each named `Role.method`, may change places. */
+interface UnorderedRoute {
+  readonly first: readonly string[];
+  readonly second: readonly string[];
+  /** Two messages keep their order if they agree in all of these column paths. */
+  readonly unlessSame?: readonly string[];
 }

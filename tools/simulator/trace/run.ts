@@ -245,6 +245,7 @@ export interface DeferredCall {
 /** The result of `simulate`: everything that happened in the run, and its final state. */
 export interface SimulatedRun {
   readonly deployment: Deployment;
+  readonly hasOrderedLinks: boolean;
   /** True if no event is enabled. Otherwise the run was truncated, and the absence of an event proves nothing. */
   readonly isQuiescent: boolean;
   readonly steps: number;

@@ -17,6 +17,8 @@ export interface PlannedRuns {
 const SALTS = [0, 1, 2, 3, 4, 5, 6, 7];
 /** The seeds that delay forwards. The period is coprime to the number of salts, so that they meet every salt. */
 const LAGGING = { period: 7, remainders: [1, 3, 5] };
+/** One seed in this many has links that keep their order, if the plan relies on that. This period is coprime to both. */
+const ORDERED_PERIOD = 5;
 
 /** @throws Error if the rewritten system does not match the original's roles. */
 export function planRuns(options: VerifyOptions): PlannedRuns {
@@ -34,7 +36,8 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
     deployment: deployments[0] ?? original,
     planRun(seed) {
       const deployment = deployments[seed % deployments.length] ?? original;
-      return { ...common, deployment, scheduler: schedulerFor(system, seed) };
+      const hasOrderedLinks = rewritten?.routing.unordered !== undefined && seed % ORDERED_PERIOD === 0;
+      return { ...common, deployment, hasOrderedLinks, scheduler: schedulerFor(system, seed) };
     },
   };
 }

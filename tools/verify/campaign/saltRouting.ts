@@ -20,7 +20,7 @@ export function saltRouting(rewritten: RewrittenSystem, salt: number): Rewritten
     components: mapValues(role.components, (route) => saltComponent(route, salt)),
     handlers: mapValues(role.handlers, (route) => saltRoute(route, salt)),
   }));
-  return { ...rewritten, routing: { roles } };
+  return { ...rewritten, routing: { ...rewritten.routing, roles } };
 }
 
 function saltRoute<Route extends Partial<HandlerRoute>>(route: Route, salt: number): Route {

@@ -128,6 +128,7 @@ function familyOf(kind: ViolationKind): string {
     case "replay mismatch":
     case "lost wake-up":
       return "refinement";
+    case "reordering":
     case "invariant":
     case "durability":
     case "assumption":

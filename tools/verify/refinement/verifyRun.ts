@@ -11,6 +11,7 @@ import type { SimulatedRun } from "../../simulator/index.ts";
 import { blameProtocol, findViolatedInvariant } from "./historyInvariants.ts";
 import { findDuplicateDelivery } from "./duplicateDelivery.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
+import { findReordering } from "./findReordering.ts";
 import { findWitness } from "./findWitness.ts";
 import { impliedOrder } from "./order/impliedOrder.ts";
 import { findViolatedAssumption } from "./assumptions.ts";
@@ -81,7 +82,9 @@ function checkRefinement(
   const strict = replayStrictly(visible, graph, original, snapshotInvariants, attempts);
   if (strict.problem === undefined) {
     const historyInvariants = invariants.filter((one) => "holds" in one);
-    const problem = blameProtocol(findViolatedInvariant(historyInvariants, strict.events) ?? strict.violated);
+    const problem =
+      findReordering(visible, graph, original, attempts) ??
+      blameProtocol(findViolatedInvariant(historyInvariants, strict.events) ?? strict.violated);
     return { problem, conflictingActivations, neededWitness: false };
   }
   const search = findWitness(visible, original, snapshotInvariants, attempts);

@@ -43,6 +43,8 @@ export function describeKind({ kind }: Pick<Problem, "kind">): string {
     case "crash":
     case "timer":
       return "a simulated run of the rewritten protocol fails";
+    case "reordering":
+      return "the rewritten protocol changes the order of two messages from one sender";
     case "cycle":
     case "replay mismatch":
     case "lost wake-up":

@@ -26,6 +26,7 @@ import {
   type SimulatedRun,
   withoutHostCalls,
 } from "../../../simulator/index.ts";
+import { consumedBy } from "../../refinement/order/linkOrder.ts";
 import { isFifo } from "../../refinement/order/messageOrder.ts";
 import { deliveryOf, instanceOf, isSameCallback, repeatActivation } from "../../refinement/replayOriginal.ts";
 import { asSent } from "../../refinement/sealedMessages.ts";
@@ -303,8 +304,4 @@ function isSameNode(a: LogicalAddress, b: LogicalAddress): boolean {
 /** The original can lose a log record only before it has released a message that depends on it. */
 function isLostUnnoticed({ fragments }: Activation): boolean {
   return fragments.some(({ durability: { wroteRecord, lost, hasSent } }) => wroteRecord && lost && !hasSent);
-}
-
-function consumedBy({ cause }: Activation): LogicalMessage | undefined {
-  return cause.kind === "message" ? cause.message : undefined;
 }

@@ -95,3 +95,9 @@ function pathTo(vertex: number, cameFrom: ReadonlyMap<number, number>): number[]
   for (let step: number | undefined = vertex; step !== undefined; step = cameFrom.get(step)) path.unshift(step);
   return path;
 }
+
+export function reachedFrom(start: number, successors: Successors): ReadonlySet<number> {
+  const found = new Set([start]);
+  for (const vertex of found) for (const next of successors[vertex]?.keys() ?? []) found.add(next);
+  return found;
+}

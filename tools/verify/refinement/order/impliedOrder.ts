@@ -4,7 +4,7 @@ import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import { ActivationGraph } from "./activationGraph.ts";
 import { addConflictOrder } from "./conflictOrder.ts";
 import { contributorsOf, inferInfluences, type Influences } from "./contributors.ts";
-import { topologicalOrder, type Successors } from "./findCycle.ts";
+import { reachedFrom, topologicalOrder } from "./findCycle.ts";
 import {
   addCausalOrder,
   addChannelOrder,
@@ -190,10 +190,4 @@ function putAfter(
     const before = graph.numberOf(other);
     if (!later.has(before)) successors[before]?.set(number, undefined);
   }
-}
-
-function reachedFrom(start: number, successors: Successors): ReadonlySet<number> {
-  const found = new Set([start]);
-  for (const vertex of found) for (const next of successors[vertex]?.keys() ?? []) found.add(next);
-  return found;
 }

@@ -101,6 +101,7 @@ function buildGraph(list: readonly Sketch[]): Scene {
   });
   const run: SimulatedRun = {
     deployment,
+    hasOrderedLinks: false,
     isQuiescent: true,
     steps: 0,
     activations,

@@ -1,0 +1,67 @@
+/** The order in which the links of the original must deliver the messages of a run. */
+import { decodePayload, resumptionOf } from "../../../../runtime/index.ts";
+import { entry } from "../../../collections.ts";
+import type { Activation, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
+import { printMessage } from "../inFlight.ts";
+import type { Replayed } from "../replayOriginal.ts";
+import type { ActivationGraph } from "./activationGraph.ts";
+import { reachedFrom } from "./findCycle.ts";
+
+export class LinkOrder {
+  readonly #run: SimulatedRun;
+  readonly #graph: ActivationGraph;
+  readonly #replay: Replayed;
+  readonly #reached = new Map<Activation, ReadonlySet<number>>();
+
+  constructor(run: SimulatedRun, graph: ActivationGraph, replay: Replayed) {
+    this.#run = run;
+    this.#graph = graph;
+    this.#replay = replay;
+  }
+
+  /** Tests whether the original must deliver `first` before `second`. At least one must be one-way, and neither a reply. */
+  keeps(first: LogicalMessage, second: LogicalMessage): boolean {
+    if (first.from.number !== second.from.number || first.to.number !== second.to.number) return false;
+    if (first.ask !== undefined && second.ask !== undefined) return false;
+    if ([first, second].some(({ handler }) => resumptionOf(handler) !== undefined)) return false;
+    return !this.#isDeclared(first, second) && this.#isSentBefore(first, second);
+  }
+
+  #isDeclared(a: LogicalMessage, b: LogicalMessage): boolean {
+    const [one, other] = [`${a.to.role}.${a.handler}`, `${b.to.role}.${b.handler}`];
+    return (this.#run.deployment.table.unordered ?? []).some(({ first, second, unlessSame }) => {
+      const isNamed = (first.includes(one) && second.includes(other)) || (first.includes(other) && second.includes(one));
+      return isNamed && (unlessSame?.some((column) => !Object.is(valueOf(a, column), valueOf(b, column))) ?? true);
+    });
+  }
+
+  #isSentBefore(first: LogicalMessage, second: LogicalMessage): boolean {
+    const [a, b] = [first.sender, second.sender];
+    if (a === undefined || b === undefined) return first.id < second.id;
+    if (a === b) return first.origin === second.origin ? first.id < second.id : this.#sendsInOrder(a, first, second);
+    const reached = entry(this.#reached, a, () => reachedFrom(this.#graph.numberOf(a), this.#graph.successors));
+    if (reached.has(this.#graph.numberOf(b))) return true;
+    // Activations that share no state still follow the order of their own messages.
+    const [cause, other] = [consumedBy(a), consumedBy(b)];
+    return cause !== undefined && other !== undefined && this.keeps(cause, other);
+  }
+
+  /** Several instances have sent the messages of one activation, so only the original knows their order. */
+  #sendsInOrder(sender: Activation, first: LogicalMessage, second: LogicalMessage): boolean {
+    const sent = (this.#replay.steps.get(sender)?.sent ?? []).map(({ from, destination: to, handler, payload }) =>
+      printMessage({ from, to, handler, payload }),
+    );
+    const earlier = sent.lastIndexOf(printMessage(first));
+    return earlier >= 0 && earlier < sent.indexOf(printMessage(second));
+  }
+}
+
+export function consumedBy({ cause }: Activation): LogicalMessage | undefined {
+  return cause.kind === "message" ? cause.message : undefined;
+}
+
+function valueOf({ payload }: LogicalMessage, column: string): unknown {
+  return column
+    .split(".")
+    .reduce<unknown>((value, name) => (value as Record<string, unknown> | undefined)?.[name], decodePayload(payload));
+}

@@ -95,7 +95,11 @@ export function checkRewrite(
   plans: readonly RequestedPlan[],
   rewrite: Rewrite,
 ): readonly Diagnostic[] {
-  const refusals = [...refuseUnknownMessages(protocol, plans), ...refuseSeparatedRejections(protocol, rewrite), ...refuseApplicationCalls(protocol, rewrite)];
+  const refusals = [
+    ...refuseUnknownMessages(protocol, plans),
+    ...refuseSeparatedRejections(protocol, rewrite),
+    ...refuseApplicationCalls(protocol, rewrite),
+  ];
   return refusals.length > 0 ? refusals : refuseReordering(protocol, plans, rewrite);
 }
 

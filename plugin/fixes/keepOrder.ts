@@ -24,7 +24,11 @@ export function declareUnordered({ undeclared = [] }: Diagnostic, context: FixCo
   return [{ title, edits: [addEntries(plan, undeclared, context)], addsAssumption: true }];
 }
 
-function addEntries({ network, span }: RequestedPlan, entries: readonly UnorderedMessages[], context: FixContext): Edit {
+function addEntries(
+  { network, span }: RequestedPlan,
+  entries: readonly UnorderedMessages[],
+  context: FixContext,
+): Edit {
   const { file } = span;
   if (network === undefined)
     return insertAt(context, file, (context.texts.get(file) ?? "").trimEnd().length, `\n\n${printNetwork(entries)}`);

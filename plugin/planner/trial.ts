@@ -42,7 +42,10 @@ export function tryPlan(protocol: Protocol, role: Role, requests: readonly Compo
 /** Adds the refusal that a legal trial would get in a plan which does not declare the network unordered. */
 export function keepingOrder(protocol: Protocol, role: Role, trial: Trial): Trial {
   if (!isLegal(trial)) return trial;
-  return { ...trial, refusals: refuseFirstReordering(protocol, toRequestedPlan(role, trial.requests), trial.components) };
+  return {
+    ...trial,
+    refusals: refuseFirstReordering(protocol, toRequestedPlan(role, trial.requests), trial.components),
+  };
 }
 
 /** Returns the warnings that a build would give because a step of a legal trial gains nothing. */

@@ -141,7 +141,8 @@ function refuseLoop(plan: RequestedPlan, { request, output, field, isDivided, co
       "two partitions each insert an entry, and neither knows which was first.",
       `\`${receiver.name}\` receives the messages in another order, and ${describeConflict(conflict)}.`,
     ],
-    help: plan.isService === true ? `${sort}, or add \`order: "any"\` to \`@Service\` if any order will do.` : `${sort}.`,
+    help:
+      plan.isService === true ? `${sort}, or add \`order: "any"\` to \`@Service\` if any order will do.` : `${sort}.`,
   });
 }
 
@@ -166,11 +167,14 @@ function helpFor(plan: RequestedPlan, { fork, conflict, earlier, later }: Forked
   if (front !== undefined) {
     const { name } = front.component;
     const isBySender = typeof front.at !== "string" && front.at.every(({ kind }) => kind === "sender");
-    return isBySender ? `remove \`${name}\`.` : `give \`${name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
+    return isBySender
+      ? `remove \`${name}\`.`
+      : `give \`${name}\` the key \`by: "from.id"\`, which keeps each sender's order.`;
   }
   if (first === undefined || first.component !== second?.component) return "keep both in one component.";
   const name = `\`${first.component.name}\``;
-  if (first.isParked === true || second.isParked === true) return `keep the code of ${name} with the state that it awaits.`;
+  if (first.isParked === true || second.isParked === true)
+    return `keep the code of ${name} with the state that it awaits.`;
   if (observer.external && observer.isPort !== true && hasChosenKey(plan, first) && key.length > 0)
     return `give ${name} a key with \`by\`. Only the messages for one key then keep their order.`;
   if (fork.every((hop) => hop !== undefined && rotatesAt(plan, hop))) return `give ${name} a key with \`by\`.`;
@@ -184,7 +188,9 @@ function helpFor(plan: RequestedPlan, { fork, conflict, earlier, later }: Forked
 
 /** Tests for a component whose partitions take turns, because the plan gives it no key. */
 function rotatesAt({ components }: RequestedPlan, { component, at }: Hop): boolean {
-  return at === "any" && components.some(({ name, by, moves }) => name === component.name && !by && moves !== undefined);
+  return (
+    at === "any" && components.some(({ name, by, moves }) => name === component.name && !by && moves !== undefined)
+  );
 }
 
 /** A service has one component, and no plan in which to move code or to name messages. */

@@ -49,7 +49,9 @@ export function* undeclaredOf<Cause>(
 }
 
 /** Finds, for each pair of names, a minimal set of columns that keeps the order at all of its places, if there is one. */
-export function narrowestPairs<Cause>(all: readonly Undeclared<Cause>[]): ReadonlyMap<Undeclared<Cause>, UnorderedPair> {
+export function narrowestPairs<Cause>(
+  all: readonly Undeclared<Cause>[],
+): ReadonlyMap<Undeclared<Cause>, UnorderedPair> {
   const namesOf = ({ pair }: Undeclared<Cause>): UnorderedPair["names"] => {
     const [a, b] = [printMessageType(pair[0]), printMessageType(pair[1])];
     return a < b ? [a, b] : [b, a];

@@ -155,6 +155,8 @@ function helpFor({ kind }: Problem, hasHistory: boolean): string {
   if (kind === "invariant" || kind === "assumption")
     return "correct the protocol, its clients in `run.ts`, or the declaration.";
   if (kind === "ownership") return "remove the access that the note names from its handler, or the step from the plan.";
+  if (kind === "reordering")
+    return "remove the step from the plan, or name the two messages in its `network` if their order does not matter.";
   if (kind === "crash" && !hasHistory)
     return "follow the note if it names a call to avoid. Otherwise, remove the step from the plan.";
   return catalog.RVN432.help;

@@ -120,7 +120,11 @@ class Simulation {
     const isBatching = pick(draw, BATCHING);
     const wires = isBatching ? new Wires(deployment, draw, onProblem) : undefined;
     this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor, choose, wires });
-    this.#network = new Network(deployment, (arrival, next) => interceptor.transmit(arrival, next), options.hasOrderedLinks);
+    this.#network = new Network(
+      deployment,
+      (arrival, next) => interceptor.transmit(arrival, next),
+      options.hasOrderedLinks,
+    );
     this.#longTurns = isBatching ? new LongTurns(deployment, this.#network, draw) : undefined;
     this.#incarnations = new Incarnations(deployment, this.#cluster);
     this.#forwards = new Forwards(deployment, scheduler, this.#incarnations);

@@ -14,10 +14,9 @@
  */
 import { distinct } from "../../model/lists.ts";
 import { cached } from "../../model/lookUp.ts";
-import { effectsIn, sendsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { effectsIn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { isSameSpan } from "../../model/span.ts";
 import { mayOverlap, memoise, sameTerm, sameTerms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
-import { isScan, observesOrder } from "../borrowing/observedOrder.ts";
 import { sentAs } from "../dependencies/inferDependencies.ts";
 import { inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import {
@@ -27,9 +26,11 @@ import {
   outputsOf,
   productOf,
   targetsOf,
+  valueSent,
   type OutgoingMessage,
   type ReceivingCode,
 } from "./messages.ts";
+import { revelationOf, type Revelation, type SentForEntry } from "./revealedOrder.ts";
 
 /** Terms of two activations that have equal values. An unknown term is undefined. */
 export type Equalities = readonly (readonly [Term | undefined, Term | undefined])[];
@@ -50,22 +51,32 @@ export const SENDER: Term = { kind: "sender" };
 
 /** Messages that are passed on more often than this, as in a cycle, are not proved to commute. */
 const MAX_RELAYS = 4;
+/** A proof that needs more assumptions at once is given up, because its time grows exponentially with their number. */
+const MAX_ASSUMED = 3;
+
+interface Search {
+  readonly relays: number;
+  /** The collections whose order an enclosing proof is showing to be unobservable. */
+  readonly assumed: readonly Revelation[];
+}
+
+const START: Search = { relays: 0, assumed: [] };
 
 /** Yields the conflicts of two activations of one node, including those of the messages that they send. */
 export function* conflictsOfTargets(
   protocol: Protocol,
   role: Role,
   [first, second]: readonly [ReceivingCode, ReceivingCode],
-  relays = 0,
+  search = START,
 ): Generator<OrderConflict> {
   yield* conflictsInState(role, first, second);
-  yield* conflictsInSequence(role, first, second);
+  yield* conflictsInSequence(protocol, role, [first, second], search);
   for (const [a, b] of productOf(outputsOf(protocol, first), outputsOf(protocol, second))) {
     if (a.receiver !== b.receiver) continue;
     // The caller's runtime matches a reply to its request, so only the state above relates it to another activation.
     if (a.receiver.external && (a.kind === "reply" || b.kind === "reply")) continue;
     const orderings = [orderingOfOutput(protocol, a), orderingOfOutput(protocol, b)] as const;
-    if (haveOrder(...orderings)) yield* conflictsOfOutputs(protocol, [a, b], relays + 1);
+    if (haveOrder(...orderings)) yield* conflictsOfOutputs(protocol, [a, b], { ...search, relays: search.relays + 1 });
   }
 }
 
@@ -73,20 +84,20 @@ export function* conflictsOfTargets(
 export function* conflictsOfOutputs(
   protocol: Protocol,
   [first, second]: readonly [OutgoingMessage, OutgoingMessage],
-  relays = 0,
+  search = START,
 ): Generator<OrderConflict> {
   const { receiver } = first;
   const addressees = [addresseeOf(first), addresseeOf(second)] as const;
-  if (first.kind === "opaque" || second.kind === "opaque" || relays > MAX_RELAYS) {
+  if (first.kind === "opaque" || second.kind === "opaque" || search.relays > MAX_RELAYS) {
     yield { observer: receiver, equalities: [addressees] };
     return;
   }
   for (const [a, b] of productOf(targetsOf(protocol, first), targetsOf(protocol, second))) {
     const translate = (equalities: Equalities): Equalities =>
-      equalities.flatMap(([x, y]) => productOf(atSender(first, a, x), atSender(second, b, y)));
+      equalities.flatMap(([x, y]) => productOf(atSender(protocol, first, a, x), atSender(protocol, second, b, y)));
     const conflicts = receiver.external
       ? [{ observer: receiver, equalities: [], columns: commonColumns(a.handler, b.handler) }]
-      : conflictsOfTargets(protocol, receiver, [a, b], relays);
+      : conflictsOfTargets(protocol, receiver, [a, b], search);
     for (const conflict of conflicts) {
       const equalities = [...translate(conflict.equalities), addressees];
       yield { ...conflict, equalities, columns: translate(conflict.columns ?? []) };
@@ -116,7 +127,12 @@ const COMMUTATIVE: ReadonlySet<StateAccess["write"]> = new Set(["add", "delete",
 const INSERTING: ReadonlySet<StateAccess["write"]> = new Set(["set", "putIfAbsent", "add", "increment", "max"]);
 
 /** Yields the journals, Maps and Sets that remember which of two activations came first, even under different keys. */
-function* conflictsInSequence(role: Role, first: ReceivingCode, second: ReceivingCode): Generator<OrderConflict> {
+function* conflictsInSequence(
+  protocol: Protocol,
+  role: Role,
+  [first, second]: readonly [ReceivingCode, ReceivingCode],
+  search: Search,
+): Generator<OrderConflict> {
   const journalsOf = ({ handler }: ReceivingCode): readonly string[] =>
     effectsIn(handler).flatMap((effect) => (effect.kind === "append" ? effect.journal : []));
   for (const field of journalsOf(first))
@@ -130,24 +146,36 @@ function* conflictsInSequence(role: Role, first: ReceivingCode, second: Receivin
     const mayShareCollection = a.field === b.field && a.keys.length === b.keys.length;
     if (!mayShareCollection || key === undefined || other === undefined) continue;
     const areProperties = depth > 0 && writtenKey(key) !== undefined && writtenKey(other) !== undefined;
-    if (areProperties || !isOrderRead(role, a.field, depth)) continue;
+    if (areProperties || !isOrderRead(protocol, role, a.field, depth, search)) continue;
     yield { observer: role, field: a.field, equalities: a.keys.slice(0, depth).map((outer, i) => [outer, b.keys[i]]) };
   }
 }
 
-/** Tests whether a handler may reveal the insertion order of the collections `depth` keys below a field. */
-function isOrderRead(role: Role, field: string, depth: number): boolean {
-  const scanned = { field, depth, state: { role, fields: new Set([field]) } };
-  return role.handlers.some((handler) => {
-    const { accesses, opaque } = inferFootprint(role, handler);
-    if (opaque.length > 0) return true;
-    const reads = accesses.filter(({ write, cell }) => write === undefined && cell.field === field);
-    if (depth > 0)
-      return reads.some(({ cell }) => cell.keys.length <= depth && ["order", "value"].includes(cell.aspect));
-    const sendsInLoop = sendsIn(handler).some(({ iterations = [] }) => iterations.length > 0);
-    return reads.some(({ cell }) => isScan(cell, scanned)) && (sendsInLoop || observesOrder(handler, scanned));
-  });
+/**
+ * Tests whether anyone may learn the insertion order of the collections `depth` keys below a field. Nobody does if it
+ * only decides the order of messages that commute.
+ *
+ * Those messages may insert into the same collection of another node. The proof may then assume what it is to show: two
+ * systems that differ only in the order of such entries and messages still differ only in that after each step.
+ */
+function isOrderRead(protocol: Protocol, role: Role, field: string, depth: number, { assumed }: Search): boolean {
+  const revelation = revelationOf(protocol, role, field, depth);
+  if (revelation === undefined) return true;
+  if (revelation.length === 0 || assumed.includes(revelation)) return false;
+  if (assumed.length === MAX_ASSUMED) return true;
+  const search = { relays: 0, assumed: [...assumed, revelation] };
+  const mayConflict = ([a, b]: readonly [SentForEntry, SentForEntry]): boolean => {
+    if (a.output.receiver !== b.output.receiver || !sameTerm(a.key, b.key)) return false;
+    const isKey = (term: Term | undefined): boolean => term !== undefined && sameTerm(term, a.key);
+    const conflicts = conflictsOfOutputs(protocol, [a.output, b.output], search);
+    return conflicts.some(({ equalities }) => !equalities.some((terms) => terms.every(isKey)));
+  };
+  const decide = (): boolean => revelation.some((sent) => productOf(sent, sent).some(mayConflict));
+  // A verdict that rests on an assumption holds only within its proof.
+  return assumed.length === 0 ? cached(verdicts(protocol), revelation, decide) : decide();
 }
+
+const verdicts = memoise<Map<Revelation, boolean>, Protocol>(() => new Map());
 
 function accessesOf(role: Role, target: ReceivingCode): readonly StateAccess[] {
   const { accesses } = inferFootprint(role, target.handler);
@@ -196,12 +224,13 @@ function commonColumns(first: Handler, second: Handler): Equalities {
 
 /** Lists the terms of the sender that equal a term of the target. For a reply, those are the columns of the request. */
 function atSender(
+  protocol: Protocol,
   output: OutgoingMessage,
   { request }: ReceivingCode,
   term: Term | undefined,
 ): readonly (Term | undefined)[] {
   if (term === undefined) return [];
-  if (output.kind === "send") return [sentAs(output.send, term)];
+  if (output.kind === "send") return [valueSent(protocol, output, term)];
   if (request === undefined || termsWithin(term).some(({ kind }) => kind === "element")) return [];
   return keyColumnsOf(output.handler).filter((column) => {
     const sent = sentAs(request, column);

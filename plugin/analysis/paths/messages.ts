@@ -26,6 +26,8 @@ import type { MessageType } from "../../model/unorderedMessages.ts";
 import { receiversOf } from "../../model/variants.ts";
 import { sentAs } from "../dependencies/inferDependencies.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
+import { isOwnKey } from "../replication/entryLists.ts";
+import { isInEveryEntry } from "../replication/totalOrder.ts";
 
 /** The code that a message starts: a whole handler or, for a reply, the part after its request. */
 export interface ReceivingCode {
@@ -217,9 +219,23 @@ export function messagesOfInput(protocol: Protocol, { handler, request }: Receiv
 export function messagesOfOutput(protocol: Protocol, output: OutgoingMessage): readonly NamedMessage[] {
   if (output.kind === "reply") return [{ handler: output.handler, isReply: true, valueOf: columnTerm }];
   const valueOf = (column: string): Term | undefined =>
-    output.kind === "send" ? sentAs(output.send, columnTerm(column)) : undefined;
+    output.kind === "send" ? valueSent(protocol, output, columnTerm(column)) : undefined;
   const targets = targetsOf(protocol, output).flatMap((target) => messagesOfInput(protocol, target));
   return targets.map((target) => ({ ...target, valueOf }));
+}
+
+/** Translates a term of the receiver for the sender. In a loop, the column in which an entry holds its key is that key. */
+export function valueSent(
+  protocol: Protocol,
+  { handler, send }: Extract<OutgoingMessage, { kind: "send" }>,
+  term: Term,
+): Term | undefined {
+  const [role, sent] = [findRole(protocol, handler.role), sentAs(send, term)];
+  if (role === undefined || sent?.kind !== "read") return sent;
+  const [key] = sent.cell.keys;
+  if (key?.kind !== "element" || key.of.kind !== "read" || key.of.cell.field !== sent.cell.field) return sent;
+  const state = { role, fields: new Set([sent.cell.field]) };
+  return isOwnKey(sent, key.of, state) && isInEveryEntry(role, sent.cell) ? key : sent;
 }
 
 function columnTerm(column: string): Term {

@@ -94,7 +94,9 @@ function compareOrders(
     });
     return new Map(
       [...steps].map(([activation, { sent }]) => {
-        const messages = sent.map(({ from, destination: to, handler, payload }) => printMessage({ from, to, handler, payload }));
+        const messages = sent.map(({ from, destination: to, handler, payload }) =>
+          printMessage({ from, to, handler, payload }),
+        );
         return [activation, messages.sort().join(", ") || "nothing"];
       }),
     );

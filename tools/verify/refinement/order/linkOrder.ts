@@ -30,7 +30,8 @@ export class LinkOrder {
   #isDeclared(a: LogicalMessage, b: LogicalMessage): boolean {
     const [one, other] = [`${a.to.role}.${a.handler}`, `${b.to.role}.${b.handler}`];
     return (this.#run.deployment.table.unordered ?? []).some(({ first, second, unlessSame }) => {
-      const isNamed = (first.includes(one) && second.includes(other)) || (first.includes(other) && second.includes(one));
+      const isNamed =
+        (first.includes(one) && second.includes(other)) || (first.includes(other) && second.includes(one));
       return isNamed && (unlessSame?.some((column) => !Object.is(valueOf(a, column), valueOf(b, column))) ?? true);
     });
   }

@@ -13,6 +13,7 @@ import { folderWith } from "../loader/folderWith.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { SharedField } from "../planner/sketchSteps.ts";
+import type { UnorderedMessages } from "../model/unorderedMessages.ts";
 
 export interface Prediction {
   /** The number of nodes, which is the number of machines that the original protocol needs. */
@@ -39,6 +40,12 @@ export interface Prediction {
   readonly suggestions: readonly Suggestion[];
   /** Facts about the workload and the search that limit the prediction, as sentences. */
   readonly caveats: readonly string[];
+  /** Present if the best plan is correct only when some messages need no order, which its author must check. */
+  readonly claim?: {
+    readonly unordered: readonly UnorderedMessages[];
+    /** The best plan that keeps the order, as one call of `plan` for each role. */
+    readonly otherwise: { readonly speedup: number; readonly plans: readonly string[] };
+  };
 }
 
 export interface PredictedPlan {

@@ -5,6 +5,7 @@ import { specifierOf, type ImportEnding } from "../emit/text/specifiers.ts";
 import { declarationsIn, printPredictors, type TopLevelName } from "../model/predictor.ts";
 import { printImportOf, type Role } from "../model/protocol.ts";
 import { UNORDERED } from "../model/requestedPlan.ts";
+import { printNetwork, type UnorderedMessages } from "../model/unorderedMessages.ts";
 import type { ComponentRequest } from "../planner/trial.ts";
 
 export interface PlanText {
@@ -14,15 +15,19 @@ export interface PlanText {
     readonly role: Role;
     readonly components: readonly (ComponentRequest & { readonly comment?: string })[];
   }[];
+  /** The entries of `network`. */
+  readonly unordered?: readonly UnorderedMessages[];
 }
 
 export const EMPTY_PLAN = "export default [];";
 
+const CLAIM =
+  "The plan is correct only if their receivers tolerate these messages in either order. Riven has not proved that: check it.";
 const IMPORT = 'import { plan } from "riven";';
 const MARK = /^\/\/ Written by `riven plan` \(([\da-f]{8})\)\..*\r?\n/;
 
 /** @param folder The folder of the plan, relative to the project's root. */
-export function printPlan({ summary, roles }: PlanText, folder: string, ending: ImportEnding): string {
+export function printPlan({ summary, roles, unordered = [] }: PlanText, folder: string, ending: ImportEnding): string {
   const predictors = roles.flatMap(({ components }) => components.flatMap(({ ahead = [] }) => ahead));
   const imported = [
     ...roles.map(({ role }) => ({ file: role.file, clause: printImportOf(role) })),
@@ -49,6 +54,7 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
     ...plans,
     "];",
     "",
+    ...(unordered.length === 0 ? [] : [wrap(CLAIM, "// "), printNetwork(unordered), ""]),
   ].join("\n");
   return `// Written by \`riven plan\` (${checksum(body)}). You may edit this file; replacing it then takes --force.\n${body}`;
 }
@@ -56,6 +62,14 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
 /** Prints the part of an import statement that gives an exported declaration its own name. */
 export function printClause({ name, exportName }: TopLevelName): string {
   return name === exportName ? name : `${exportName} as ${name}`;
+}
+
+/** Prints the plan of one role on one line. */
+export function printCall(role: string, requests: readonly ComponentRequest[]): string {
+  const components = requests
+    .filter((request) => printOptions(request) !== "")
+    .map((request) => `${request.name}: { ${printOptions(request)} }`);
+  return `plan(${role}, { ${components.join(", ")} })`;
 }
 
 /** Prints the properties of a component, without braces. */

@@ -119,8 +119,7 @@ function completeTable({ system, members, rewritten, partitions }: LayoutInput):
     // Clients are not rewritten, and their handlers are known only from the class that extends the external role.
     return [name, (external ? undefined : rewritten?.routing.roles[name]) ?? defaultRoutes(roleClass)];
   });
-  const { messages } = rewritten?.routing ?? {};
-  const complete = { ...(messages !== undefined && { messages }), roles: Object.fromEntries(roles) };
+  const complete = { ...rewritten?.routing, roles: Object.fromEntries(roles) };
   return partitions === undefined ? complete : withPartitions(complete, partitions);
 }
 

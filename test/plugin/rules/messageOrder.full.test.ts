@@ -1,6 +1,7 @@
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import { isAutomatic, isError } from "../../../plugin/diagnostics/diagnostic.ts";
 import { UNORDERED } from "../../../plugin/model/requestedPlan.ts";
+import { printEntry, printNetwork } from "../../../plugin/model/unorderedMessages.ts";
 import type { CompileOptions } from "../../../plugin/compileOptions.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
@@ -74,6 +75,8 @@ const cycle = (body: string): string =>
   `${pass('this.gateways.at("a").next(m);')} @On() next(m: Row): void { this.gateways.at("b").pass(m); ${body} }`;
 const authorised = (trigger: string, key: string): string =>
   `${trigger} async write(m: Row): Promise<void> { if ((await this.server.get(m)) > 0) this.seen.set(${key}, 1); }`;
+const repeating = (body: string): string =>
+  `${pass("this.seen.set(m.key, m.value);")} @Every(9) repeat(): void { for (const [key, value] of this.seen) { ${body} } }`;
 const handOff = (trigger: string): string =>
   `${trigger} async act(m: Row): Promise<void> { await this.mirror.swap(m); }`;
 
@@ -178,6 +181,24 @@ const REORDERING: readonly (readonly [...Case, pair: string])[] = [
     BY_KEY,
     "the reply to `keys` and `row`",
   ],
+  [
+    "insertions into a Map whose order reaches a client through a loop",
+    { server: PASS, gateway: repeating("this.clients.at(\'a\').row({ key, value });") },
+    BY_KEY,
+    "`pass` and an earlier one",
+  ],
+  [
+    "insertions into a Map whose loop sends for one key",
+    { server: PASS, gateway: repeating("this.mirror.set({ key: 0, value });") },
+    BY_KEY,
+    "`pass` and an earlier one",
+  ],
+  [
+    "insertions into a Map whose loop ends early",
+    { server: PASS, gateway: repeating("this.mirror.set({ key, value }); break;") },
+    BY_KEY,
+    "`pass` and an earlier one",
+  ],
   ["writes that another role passes on", { server: PASS, gateway: pass(SWAPPED) }, BY_KEY, "`pass` and an earlier one"],
   [
     "calls of a port that one-way messages make",
@@ -213,6 +234,9 @@ const REORDERING: readonly (readonly [...Case, pair: string])[] = [
 it.each(REORDERING)("refuses %s", (_, members, components, pair) => {
   const errors = errorsOf(members, planWith(components));
   expect(errors).toMatchObject([{ code: "RVN380", message: `the plan of \`Server\` may reorder ${pair}` }]);
+  const remaining = errorsOf(members, planWith(components) + printNetwork(errors[0]?.undeclared ?? []));
+  // Opaque code also leaves open who may call a handler.
+  expect(remaining.filter(({ code }) => code !== "RVN173")).toEqual([]);
 });
 
 it.each<Case>([
@@ -227,6 +251,14 @@ it.each<Case>([
   [
     "a copy of the keys",
     { server: borrowed("for (const value of [...this.rows.keys()]) this.mirror.set({ key: 0, value });") },
+    LOAN,
+  ],
+  [
+    "a loan whose two messages each commute only with their own kind",
+    {
+      server: borrowed(forEachRow("{ this.mirror.mark({ key: value, value }); this.mirror.drop({ key: value, value }); }")),
+      mirror: "private readonly marks = new Set<number>(); @On() mark(m: Row): void { this.marks.add(this.rows.get(m.key) ?? 0); }",
+    },
     LOAN,
   ],
 ])("refuses sends in the order of partitioned entries, from %s", (_, members, components) => {
@@ -258,6 +290,11 @@ it.each<Case>([
   ["a loop that sends for different keys", { server: dump(forEachRow("this.mirror.set({ key, value });")) }, BY_KEY],
   ["a loan that sends for different keys", { server: borrowed(forEachRow("this.mirror.set({ key, value });")) }, LOAN],
   ["calls of a port that requests make", { server: `${PORT} ${ask("void this.service.write(m);")}` }, BY_KEY],
+  [
+    "insertions into a Map whose loop sends for different keys",
+    { server: PASS, gateway: repeating("this.mirror.set({ key, value });") },
+    BY_KEY,
+  ],
   ["rows in any order", { server: dump(forEachRow("from.row({ key, value });")) }, ANY_ORDER],
   [
     "a loan that sends in the order of the keys",
@@ -272,6 +309,41 @@ it.each<Case>([
   expect(errorsOf(members, planWith(components))).toEqual([]);
 });
 
+describe("a list of unordered messages", () => {
+  const TWO_WRITES = { server: act("this.mirror.drop({ key: m.value, value: m.key }); this.mirror.set({ key: m.value, value: m.key });") };
+  const declaring = (entries: string): string => `${planWith(BY_KEY)}export const network = [${entries}];`;
+
+  it.each([
+    ["", '{ unordered: "Mirror.set", unlessSame: "value" }, { unordered: "Mirror.drop", with: "Mirror.set", unlessSame: "value" }'],
+    ['{ unordered: "Mirror.set" }', '{ unordered: "Mirror.drop", with: "Mirror.set", unlessSame: "value" }'],
+    ['{ unordered: "Mirror.set", with: "Mirror.drop" }', '{ unordered: "Mirror.set", unlessSame: "value" }'],
+    ['{ unordered: "Mirror.set", unlessSame: "key" }, { unordered: "Mirror.drop", with: "Mirror.set" }', '{ unordered: "Mirror.set", unlessSame: "value" }'],
+  ])("is completed by the first fix, in its narrowest form: [%s]", (entries, missing) => {
+    const plan = declaring(entries);
+    const [error] = errorsOf(TWO_WRITES, plan, { fixes: true });
+    expect(error?.undeclared?.map(printEntry).join(", ")).toBe(missing);
+    expect(errorsOf(TWO_WRITES, applyEdits(plan, error?.fixes[0]?.edits ?? []))).toEqual([]);
+  });
+
+  it("is not told to route by the key that the plan has", () => {
+    const [error] = errorsOf(TWO_WRITES, planWith(BY_KEY));
+    expect(error?.help).toContain("in either order, if they differ in `value`");
+    expect(error?.help).not.toMatch(/route|`by`/);
+  });
+
+  it.each([
+    ['{ unordered: "Mirror.sett" }', "RVN450", "`Mirror.set`"],
+    ['{ unordered: "set" }', "RVN450", "`Mirror.set`"],
+    ['{ unordered: "reply to Mirror.set" }', "RVN450", "reply to"],
+    ['{ unordered: "Mirror.set", unlessSame: "valeu" }', "RVN450", "`value`"],
+    ['{ unordered: "Mirror.set", unlesSame: "value" }', "RVN410", "`unlessSame`"],
+    ['{ unordered: "Mirror.set", unlessSame: [] }', "RVN410", "write it as"],
+    ['"Mirror.set"', "RVN410", "write it as"],
+  ])("has no entry %s", (entry, code, help) => {
+    expect(errorsOf(TWO_WRITES, declaring(entry))).toMatchObject([{ code, help: expect.stringContaining(help) as string }]);
+  });
+});
+
 describe("the quick fixes", () => {
   it.each<Case>([
     ["fronts", { server: act(CHECKED) }, FRONT],
@@ -279,10 +351,10 @@ describe("the quick fixes", () => {
   ])("keep each sender's order over %s, or leave the declaration to the author", (_, members, components) => {
     const plan = planWith(components);
     const fixes = errorsOf(members, plan, { fixes: true }).flatMap((error) => error.fixes);
-    const [ordered = "", declared = ""] = fixes.map(({ edits }) => applyEdits(plan, edits));
-    expect(fixes.slice(0, 2).map(isAutomatic)).toEqual([true, false]);
+    const [declared = "", ordered = ""] = fixes.map(({ edits }) => applyEdits(plan, edits));
+    expect(fixes.slice(0, 2).map(isAutomatic)).toEqual([false, true]);
     expect(ordered).toContain('by: "from.id"');
-    expect(declared).toContain(UNORDERED);
+    expect(declared).toContain("export const network = [");
     expect(errorsOf(members, ordered, { emit: true })).toEqual([]);
   });
 
@@ -290,7 +362,7 @@ describe("the quick fixes", () => {
     const [members, plan] = [{ server: dump(forEachRow("from.row({ key, value });")) }, planWith(BY_KEY)];
     const fixes = errorsOf(members, plan, { fixes: true }).flatMap((error) => error.fixes);
     const fixed = fixes.slice(0, 2).map(({ edits }) => applyEdits(plan, edits));
-    expect(fixed).toEqual([expect.stringContaining('order: "any"'), expect.stringContaining(UNORDERED)]);
+    expect(fixed).toEqual([expect.stringContaining('[{ unordered: "Client.row", unlessSame: "key" }]'), expect.stringContaining('order: "any"')]);
   });
 });
 

@@ -157,6 +157,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     machines: machines ?? (options.check && "existing"),
     inFlight,
     oneAddress: options.oneAddress === true,
+    mayReorder: options.check === undefined,
     triesFixes: options.quick === undefined,
     progress,
   });
@@ -201,7 +202,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     options.check === true
       ? (shortfall ?? "The existing plan is within 15 % of the best.")
       : written !== null
-        ? `wrote ${written}; riven build ${displayPath(path, io.cwd)} builds and verifies it`
+        ? `wrote ${written}${prediction.claim === undefined ? "" : ", with the claim to check"}; riven build ${displayPath(path, io.cwd)} builds and verifies it`
         : removed !== null
           ? `removed ${keepsNetwork ? "the components of " : ""}${removed}, because no plan helps; run riven build ${displayPath(path, io.cwd)} again`
           : options.write === true

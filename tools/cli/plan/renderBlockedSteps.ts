@@ -8,7 +8,7 @@ import {
   type Sources,
   wrap,
 } from "../../../plugin/diagnostics/index.ts";
-import { type BlockedStep, type BlockedSteps, type Prediction, UNORDERED } from "../../../plugin/internal.ts";
+import type { BlockedStep, BlockedSteps, Prediction } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
 
 export interface RefusalStyle {
@@ -59,7 +59,7 @@ function describeGain({ steps, withinBudget, atMost, needsUnordered }: BlockedSt
     .filter(({ speedup }, i, all) => i === 0 || speedup.toFixed(1) !== all[0]?.speedup.toFixed(1))
     .map(({ speedup, machines }) => `${speedup.toFixed(1)} on ${count(machines, "machine")}`);
   const condition = steps.length === 1 ? "If the step below were legal" : "If the steps below were legal";
-  const network = needsUnordered ? `, and the plan had \`${UNORDERED}\`` : "";
+  const network = needsUnordered ? ", and some messages needed no order" : "";
   return `${condition}${network}, the predicted speedup would be ${points.join(", and ")}.`;
 }
 

@@ -1,6 +1,6 @@
 /** Renders the result of `riven plan`. */
 import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
+import { describeClaim, printNetwork, type Limit, type PredictedComponent, type PredictedPlan, type Prediction, type Suggestion } from "../../../plugin/internal.ts";
 import { TOLERANCE } from "../../performance/optimizer/allocate.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
 import { printMicroseconds } from "../../performance/printMicroseconds.ts";
@@ -38,6 +38,7 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
       ...(best.machines === nodes ? [] : notChosen(prediction).map((line) => wrap(line, "", "  "))),
       ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
     ].join("\n"),
+    prediction.claim === undefined ? "" : renderClaim(prediction.claim, colours),
     limit === null ? "" : renderLimit(limit, options),
     suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
     blocked === null ? "" : renderBlockedSteps(blocked, best.speedup, options),
@@ -46,6 +47,20 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
       .join("\n"),
   ];
   return sections.filter((section) => section !== "").join("\n\n");
+}
+
+function renderClaim({ unordered, otherwise }: NonNullable<Prediction["claim"]>, { bold }: Colours): string {
+  const alternative =
+    otherwise.plans.length === 0
+      ? "If it is false, no plan helps."
+      : `If it is false, write this plan instead, whose speedup is ${otherwise.speedup.toFixed(1)}:`;
+  return [
+    wrap(`${bold("Check this claim.")} The plan reorders messages, and Riven has not proved that harmless:`),
+    printNetwork(unordered).replace(/^/gm, "  "),
+    ...unordered.map((entry, i) => wrap(`Entry ${String(i + 1)}: ${describeClaim(entry)}`, "", "  ")),
+    alternative,
+    ...otherwise.plans.map((plan) => `  ${plan}`),
+  ].join("\n");
 }
 
 function headline({ best, nodes, budget, withMoreMachines }: Prediction): string {

@@ -4,7 +4,7 @@
  */
 import { basename } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
-import { count } from "../../../plugin/diagnostics/index.ts";
+import { count, isError, type Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import {
   type BlockedSteps,
   type CompileResult,
@@ -16,7 +16,9 @@ import {
   planFile,
   type PlanFile,
   type Prediction,
+  printCall,
   type Suggestion,
+  type UnorderedMessages,
 } from "../../../plugin/internal.ts";
 import { predictedFunctions, type Protocol } from "../../../plugin/model/index.ts";
 import { askForPredictors } from "./askForPredictors.ts";
@@ -41,7 +43,7 @@ import type { ProgramOptions } from "../measure/measuringProgram.ts";
 import { FITTED_MACHINES } from "./fittedPrices.ts";
 import { busiestPartition } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
-import { findLimit, optionsIfUnordered, suggest, type Fixer } from "./suggest.ts";
+import { findLimit, searchIfUnordered, suggest, type Fixer } from "./suggest.ts";
 import { RARE_ONE_IN } from "../../simulator/workload/generateDriver.ts";
 
 /** Ends a search in which the compiler refuses one plan after another. */
@@ -68,6 +70,8 @@ export interface Request {
   readonly oneAddress: boolean;
   /** Applies quick fixes in memory, which costs several compilations for each suggestion. */
   readonly triesFixes: boolean;
+  /** The best plan may need a declaration that some messages have no order. @defaultValue true */
+  readonly mayReorder?: boolean;
   readonly progress: (text: string) => void;
 }
 
@@ -92,20 +96,27 @@ export async function optimize(request: Request): Promise<Optimized> {
   const budget = request.machines === "existing" ? (existing?.machines ?? nodes) : (request.machines ?? widest);
   if (budget < nodes) throw tooFewMachines(budget, profiled);
 
-  const roles: SearchedRole[] = [];
+  const ordered: SearchedRole[] = [];
   let trials = 0;
   for (const one of profiled) {
     await yieldToSignals();
     program.signal?.throwIfAborted();
-    roles.push(
+    ordered.push(
       searchRole(one, () => progress(`searching the plans of ${one.role.name}: ${count(++trials, "trial")} ...`)),
     );
   }
-  const options = roles.map((one) => one.options);
-  const caveats = [...caveatsOf(roles, profile, program.workload.generated?.spec.rare)];
-  const original = unchanged(options, conditions);
-  const accepted = firstAccepted(request, original, allocate(options, budget, conditions), caveats);
-  const found = preferred(original, accepted === undefined ? [] : [accepted]);
+  const caveats = [...caveatsOf(ordered, profile, program.workload.generated?.spec.rare)];
+  const original = unchanged(optionsOf(ordered), conditions);
+  const bestOf = (searched: readonly SearchedRole[]): Accepted | undefined =>
+    firstAccepted(request, original, allocate(optionsOf(searched), budget, conditions), caveats);
+  const keeping = preferred(original, [bestOf(ordered)?.plan ?? original]);
+  const unordered = ordered.map(searchIfUnordered);
+  const mayReorder = request.mayReorder !== false && ordered.some(({ reordering }) => reordering !== undefined);
+  const faster = mayReorder ? bestOf(unordered) : undefined;
+  // The author must check a declaration, so it has to gain as much as an edit would.
+  const claimed = faster !== undefined && keeping.peak / faster.plan.peak >= LEAST_GAIN ? faster : undefined;
+  const [roles, found] = claimed === undefined ? [ordered, keeping] : [unordered, claimed.plan];
+  const options = optionsOf(roles);
   const horizon = request.machines === undefined ? widest : Math.max(widest, 2 * budget);
   const curve = curveOf(options, horizon, conditions);
   const current = existing !== undefined && signatureOf(existing) === signatureOf(found) ? found : existing;
@@ -144,10 +155,10 @@ export async function optimize(request: Request): Promise<Optimized> {
     );
   const isWhole = (_: unknown, i: number): boolean => winner.choices[i]?.partitions.every((n) => n === 1) === true;
   caveats.push(...profiled.filter(isWhole).flatMap(askForPredictors));
-  if (winner === found) caveats.push(...caveatsOfOrder(found, profiled));
-  const unordered = roles.map(optionsIfUnordered);
-  const suggestions = suggest({ roles, unordered, best: found, speedup: speedupOf(found), budget, conditions, fix });
-  const refused = findBlockedSteps({ roles, options: unordered, original, budget, horizon, conditions });
+  const entries = winner === found ? (claimed?.unordered ?? []) : [];
+  if (winner === found && entries.length === 0) caveats.push(...caveatsOfOrder(found, profiled));
+  const suggestions = suggest({ roles, unordered: optionsOf(unordered), best: found, speedup: speedupOf(found), budget, conditions, fix });
+  const refused = findBlockedSteps({ roles, options: optionsOf(unordered), original, budget, horizon, conditions });
   const blocked = refused !== null && isWorthAnEdit(refused, best.speedup, suggestions) ? refused : null;
   const prediction: Prediction = {
     nodes,
@@ -169,12 +180,23 @@ export async function optimize(request: Request): Promise<Optimized> {
     blocked,
     limit: winner === found ? findLimit(roles, found, blocked !== null) : null,
     suggestions: suggestions.filter(({ speedup }) => speedup > best.speedup),
+    ...(entries.length > 0 && {
+      claim: { unordered: entries, otherwise: { speedup: speedupOf(keeping), plans: printPlans(protocol, keeping) } },
+    }),
     caveats,
   };
-  const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, found, best) };
+  const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, found, best), unordered: entries };
   const keepsExisting = winner !== found && winner !== original;
   const file = keepsExisting || winner === original ? undefined : planFile(open, protocol, text);
   return { prediction, file, keepsExisting, violation };
+}
+
+function optionsOf(roles: readonly SearchedRole[]): readonly (readonly RoleOption[])[] {
+  return roles.map(({ options }) => options);
+}
+
+function printPlans(protocol: Protocol, allocation: Allocation): readonly string[] {
+  return plannedRoles(protocol, allocation).map(({ role, components }) => printCall(role.name, components));
 }
 
 /** Tests whether refused steps promise more than the best plan, and than a partitioning that Riven has tried. */
@@ -224,20 +246,31 @@ function routedCalls({ choices }: Allocation, roles: readonly ProfiledRole[]): r
   });
 }
 
+interface Accepted {
+  readonly plan: Allocation;
+  /** What its file must declare. */
+  readonly unordered: readonly UnorderedMessages[];
+}
+
 /** Returns the first plan that the static checker accepts, whatever its trials said. Each refusal adds a caveat. */
 function firstAccepted(
   { open, protocol, progress }: Request,
   original: Allocation,
   ranked: readonly Allocation[],
   caveats: string[],
-): Allocation | undefined {
+): Accepted | undefined {
   for (const plan of ranked) {
     if (signatureOf(plan) === signatureOf(original)) continue;
     if (plan.peak > original.peak * TOLERANCE || caveats.length > MOST_CAVEATS) break;
     progress("checking a plan ...");
-    const file = planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, plan) });
-    const error = compileWithPlan(open, protocol, file).diagnostics.find(({ severity }) => severity === "error");
-    if (error === undefined) return plan;
+    const errorWith = (unordered: Accepted["unordered"]): Diagnostic | undefined => {
+      const file = planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, plan), unordered });
+      return compileWithPlan(open, protocol, file).diagnostics.find(isError);
+    };
+    const first = errorWith([]);
+    const unordered = first?.undeclared ?? [];
+    const error = unordered.length === 0 ? first : errorWith(unordered);
+    if (error === undefined) return { plan, unordered };
     caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`);
   }
   return undefined;

@@ -9,11 +9,9 @@ import {
   keepingOrder,
   type Limit,
   named,
-  PLAN_FILE,
-  printOptions,
+  printCall,
   type Suggestion,
   tryPlan,
-  UNORDERED,
 } from "../../../plugin/internal.ts";
 import { type Component, contains, findHandler, type Protocol } from "../../../plugin/model/index.ts";
 import { total } from "../../collections.ts";
@@ -32,7 +30,8 @@ const GIVE_UP_ORDER =
   'Write `order: "any"` in the plan. Handlers then see the entries in any order, not in that of their insertion.';
 
 /** Only the author knows whether this is true. */
-const DECLARE_UNORDERED = `If the protocol tolerates reordered messages, add \`${UNORDERED}\` to ${PLAN_FILE}, and run riven plan again. A new file also needs \`export default [];\`.`;
+const DECLARE_UNORDERED =
+  "Declare that some messages need no order, if that is true. Without --check, riven plan names them.";
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
 export type Fixer = (
@@ -77,10 +76,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   const outcomeOf = (allocation: Allocation): Omit<Suggestion, "change" | "span"> => {
     const { load, name } = busiestOf(allocation);
     const choice = allocation.choices[index];
-    const components = (choice ? requestsOf(choice) : [])
-      .filter((request) => printOptions(request) !== "")
-      .map((request) => `${request.name}: { ${printOptions(request)} }`);
-    const plan = `plan(${role.name}, { ${components.join(", ")} })`;
+    const plan = printCall(role.name, choice ? requestsOf(choice) : []);
     return {
       role: role.name,
       plan,
@@ -116,8 +112,13 @@ export function suggest(situation: Situation): readonly Suggestion[] {
   return declarations;
 }
 
-export function optionsIfUnordered(searched: SearchedRole): readonly RoleOption[] {
-  return searched.reordering === undefined ? searched.options : searchRole({ ...searched, isUnordered: true }).options;
+/** Adds the plans that reorder messages. They come last, so that they lose a tie. */
+export function searchIfUnordered(searched: SearchedRole): SearchedRole {
+  if (searched.reordering === undefined) return searched;
+  const all = searchRole({ ...searched, isUnordered: true });
+  const identify = ({ trial }: RoleOption): string => printCall(searched.role.name, trial.requests);
+  const known = new Set(searched.options.map(identify));
+  return { ...all, options: [...searched.options, ...all.options.filter((option) => !known.has(identify(option)))] };
 }
 
 function bottleneckOf(roles: readonly SearchedRole[], best: Allocation): Bottleneck | undefined {

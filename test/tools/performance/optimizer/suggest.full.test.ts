@@ -1,3 +1,4 @@
+import { isUneditedPlan } from "../../../../plugin/describe/printPlan.ts";
 import { plannerOfFixture } from "./fixedProfile.ts";
 
 it("names the handler whose pauses make a legal partitioning useless", async () => {
@@ -19,13 +20,20 @@ it("suggests giving up the order of a listing, but does not choose that", async 
   expect(prediction.suggestions[0]?.speedup).toBeGreaterThan(2);
 });
 
-it("keeps the order of one-way messages, and says what declaring the network unordered would gain", async () => {
-  const { prediction, file } = await (await plannerOfFixture("unnamed-answers", { add: 20 }))({ machines: 5 });
+it("writes the messages that the best plan reorders as a claim, unless it must keep their order", async () => {
+  const plan = await plannerOfFixture("unnamed-answers", { add: 20 });
+  const claiming = await plan({ machines: 5 });
+  expect(claiming.file?.text).toMatch(/by: "key".*check it.*export const network = \[\{ unordered: "Client\./s);
+  expect(isUneditedPlan(claiming.file?.text ?? "")).toBe(true);
+  expect(claiming.prediction.best.speedup).toBeGreaterThan(2);
+  expect(claiming.prediction.claim?.otherwise.speedup).toBeLessThan(2);
+
+  const { prediction, file } = await plan({ machines: 5, mayReorder: false });
   expect(file?.text).not.toMatch(/into|network/);
   expect(prediction.limit?.refusal?.code).toBe("RVN380");
   expect(prediction.suggestions).toMatchObject([
     {
-      change: expect.stringContaining('network = "unordered"') as string,
+      change: expect.stringContaining("need no order") as string,
       plan: expect.stringContaining('by: "key"') as string,
     },
   ]);

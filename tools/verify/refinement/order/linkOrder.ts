@@ -1,5 +1,5 @@
 /** The order in which the links of the original must deliver the messages of a run. */
-import { decodePayload, resumptionOf } from "../../../../runtime/index.ts";
+import { coordinationKind, decodePayload, resumptionOf } from "../../../../runtime/index.ts";
 import { entry } from "../../../collections.ts";
 import type { Activation, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import { printMessage } from "../inFlight.ts";
@@ -11,12 +11,16 @@ export class LinkOrder {
   readonly #run: SimulatedRun;
   readonly #graph: ActivationGraph;
   readonly #replay: Replayed;
+  /** The messages that have begun a round on a coordinator. */
+  readonly #coordinated: ReadonlySet<LogicalMessage | undefined>;
   readonly #reached = new Map<Activation, ReadonlySet<number>>();
 
   constructor(run: SimulatedRun, graph: ActivationGraph, replay: Replayed) {
     this.#run = run;
     this.#graph = graph;
     this.#replay = replay;
+    const rounds = run.activations.filter(({ fragments }) => fragments.some(({ handler }) => coordinationKind(handler) !== undefined));
+    this.#coordinated = new Set(rounds.map(consumedBy));
   }
 
   /** Tests whether the original must deliver `first` before `second`. At least one must be one-way, and neither a reply. */
@@ -24,6 +28,8 @@ export class LinkOrder {
     if (first.from.number !== second.from.number || first.to.number !== second.to.number) return false;
     if (first.ask !== undefined && second.ask !== undefined) return false;
     if ([first, second].some(({ handler }) => resumptionOf(handler) !== undefined)) return false;
+    // A real sender places a fence between these two, and a simulated one does not.
+    if (first.origin === second.origin && (this.#coordinated.has(first) || this.#coordinated.has(second))) return false;
     return !this.#isDeclared(first, second) && this.#isSentBefore(first, second);
   }
 

@@ -93,7 +93,14 @@ export {
   storePrediction,
   writeCached,
 } from "./describe/prediction.ts";
-export { type PlanText, EMPTY_PLAN, isEmptyPlan, isUneditedPlan, printCall, printOptions } from "./describe/printPlan.ts";
+export {
+  type PlanText,
+  EMPTY_PLAN,
+  isEmptyPlan,
+  isUneditedPlan,
+  printCall,
+  printOptions,
+} from "./describe/printPlan.ts";
 export { declaresUnordered } from "./frontend/read/readNetwork.ts";
 export { printNetwork, type UnorderedMessages } from "./model/unorderedMessages.ts";
 export { describeClaim } from "./rules/messageOrderRefusals.ts";

@@ -303,7 +303,7 @@ export interface Component {
   /** The plan allows a crash to lose the volatile state of only one partition. */
   readonly restartsAlone?: true;
   readonly proofs: readonly Proof[];
-  /** The plan declares that the protocol tolerates reordering. */
+  /** The plan declares the whole network unordered. */
   readonly isUnordered?: true;
 }
 

@@ -60,24 +60,29 @@ export function refuse(plan: RequestedPlan, cause: Cause, { entries, key }: Need
   const refusal = cause.kind === "fork" ? refuseFork(plan, cause, key) : refuseLoop(plan, cause);
   // A service has no file that could hold the declaration.
   if (plan.isService === true || entries.length === 0) return refusal;
-  const checks = entries.map((entry) => `\`${printEntry(entry)}\`: ${describeClaim(entry)}`);
-  const [these, them] = entries.length === 1 ? ["this entry", "it"] : ["these entries", "them"];
-  const declare = `check ${these}, and add ${them} to the list \`export const network\` of the plan.`;
+  const list = [
+    `the plan of \`${plan.role}\` needs these entries:`,
+    ...entries.map((entry) => `${printEntry(entry)},`),
+  ].join("\n");
+  const declare = "Then add the entries to the list `export const network` in the plan's file.";
   const otherwise = refusal.help === undefined ? "" : ` If the order matters, ${refusal.help}`;
-  return { ...refusal, help: `${declare} ${checks.join(" ")}${otherwise}` };
+  const help = `check that ${describeClaim(entries)} ${declare}${otherwise}`;
+  return { ...refusal, scenario: [...refusal.scenario, list], help };
 }
 
-/** Says what must hold at the receiver for an entry to be true. */
-export function describeClaim({ unordered, with: others, unlessSame }: UnorderedMessages): string {
-  const list = (names: readonly string[], conjunction: string): string =>
-    names.map((name) => `\`${name}\``).join(` ${conjunction} `);
-  const some = (names: readonly string[]): string => (names.length === 1 ? list(names, "") : "any of these");
-  const pair =
-    others === undefined
-      ? `${unordered.length === 1 ? "two" : "any two"} of these messages`
-      : `${some(unordered)} and ${others.length === 1 ? some(others) : "any in `with`"}`;
-  const condition = unlessSame === undefined ? "" : `, if they differ in ${list(unlessSame, "or")}`;
-  return `the receiver must be correct when ${pair} from one sender arrive in either order${condition}.`;
+/** Says what must hold at the receivers for some entries to be true. */
+export function describeClaim(entries: readonly UnorderedMessages[]): string {
+  const keys = new Set(entries.map(({ unlessSame = [] }) => unlessSame.map((name) => `\`${name}\``).join(" or ")));
+  const [key = ""] = keys;
+  const sameKey = key === "" ? "" : `, if they differ in ${key}`;
+  const condition = keys.size > 1 ? ", unless they agree in `unlessSame`" : sameKey;
+  const pairs = entries.some((entry) => entry.with !== undefined)
+    ? " An entry with `with` takes one from each side."
+    : "";
+  return (
+    `the receiver stays correct when two messages of an entry arrive from one sender in either order${condition}.${pairs} ` +
+    "An early one must wait or be repeated, and a late one must do no harm."
+  );
 }
 
 export function describeInput({ handler, request }: ReceivingCode): Message {

@@ -13,4 +13,4 @@ export default [
 ];
 
 // Replicas merge their updates in any order.
-export const network = "unordered";
+export const network = [{ unordered: "Replica.close" }, { unordered: "Replica.learn" }];

@@ -15,4 +15,7 @@ export default [
 ];
 
 // Receipts and reports name their value, and may arrive in any order.
-export const network = "unordered";
+export const network = [
+  { unordered: "Client.inconsistent", with: ["Client.certified", "Client.disputed"] },
+  { unordered: "Storage.store", unlessSame: "value" },
+];

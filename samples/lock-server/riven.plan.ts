@@ -15,4 +15,4 @@ export default [
 ];
 
 // Tokens order the changes of a lock, whichever message arrives first.
-export const network = "unordered";
+export const network = [{ unordered: "Directory.changed" }];

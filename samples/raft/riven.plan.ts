@@ -7,4 +7,4 @@ export default plan(Server, {
 });
 
 // The log orders the commands, and each answer names its request.
-export const network = "unordered";
+export const network = [{ unordered: "Client.done" }];

@@ -9,4 +9,7 @@ export default [
 ];
 
 // A cancellation also holds against a reservation that arrives later.
-export const network = "unordered";
+export const network = [
+  { unordered: ["Flights.cancel", "Flights.reserve"] },
+  { unordered: ["Hotels.cancel", "Hotels.reserve"] },
+];

@@ -14,4 +14,12 @@ export default [
 ];
 
 // Votes and acknowledgements are collected in sets, and a commit may be repeated.
-export const network = "unordered";
+export const network = [
+  { unordered: "Client.decided" },
+  { unordered: "Coordinator.acked", unlessSame: "id" },
+  { unordered: "Coordinator.voted", unlessSame: "id" },
+  { unordered: "Coordinator.acked", with: "Coordinator.voted" },
+  { unordered: "Participant.prepare", unlessSame: "id" },
+  { unordered: ["Participant.abort", "Participant.commit"], unlessSame: "id" },
+  { unordered: "Participant.prepare", with: ["Participant.abort", "Participant.commit"] },
+];

@@ -237,4 +237,9 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
     },
     faults: true,
   },
+  RVN380: {
+    client: {
+      request: 'for (const encoded of ["a", "b"]) this.upload.chunk({ encoded }); return this.upload.finish();',
+    },
+  },
 };

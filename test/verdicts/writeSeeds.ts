@@ -6,14 +6,23 @@
  */
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { checkFixture, readFixtures, removeScratchFolder, verifyFixture, type Fixture } from "../support/fixtures.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
+import {
+  readFixtures,
+  removeScratchFolder,
+  sourcesOf,
+  toChecked,
+  verifyFixture,
+  type Fixture,
+} from "../support/fixtures.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { needsSeed, readSeeds, SEEDS_FILE } from "./seeds.ts";
 
 const MAX_RUNS = 1000;
 
 async function findSeed(fixture: Fixture): Promise<number | undefined> {
   console.error(`Forcing ${fixture.name}`);
-  const forced = checkFixture(fixture, true);
+  const forced = toChecked(compileProject(openInMemory(sourcesOf(fixture)), { forceUnsafe: true }));
   if (forced.files.length === 0) return undefined;
   const { violations } = await verifyFixture(fixture, forced, MAX_RUNS);
   return violations[0]?.seed;

@@ -8,6 +8,10 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "af8aa9128ab56576",
+  unordered: [
+    { first: ["Replica.close"], second: ["Replica.close"] },
+    { first: ["Replica.learn"], second: ["Replica.learn"] },
+  ],
   roles: {
     Replica: {
       components: {
@@ -94,4 +98,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 57891a3b
+// riven checksum 44f4254b

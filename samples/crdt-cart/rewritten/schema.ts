@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/crdt-cart/riven.plan.ts",
     "folder": "samples/crdt-cart/rewritten",
-    "digest": "de0d5e81fe826d1c",
+    "digest": "1ca140014ed8bdc8",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -264,4 +264,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
-// riven checksum 49c59137
+// riven checksum be3f4164

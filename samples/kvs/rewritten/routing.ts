@@ -9,6 +9,10 @@ import { digest } from "../signatures.ts";
 
 export const routing: RoutingTable = {
   messages: "5959e8460f077d6f",
+  unordered: [
+    { first: ["Client.inconsistent"], second: ["Client.certified", "Client.disputed"] },
+    { first: ["Storage.store"], second: ["Storage.store"], unlessSame: ["value"] },
+  ],
   roles: {
     Leader: {
       components: {
@@ -55,4 +59,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum ce7eae87
+// riven checksum 4fd2634a

@@ -8,6 +8,9 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "546f60322a0e59b6",
+  unordered: [
+    { first: ["Directory.changed"], second: ["Directory.changed"] },
+  ],
   roles: {
     LockServer: {
       components: {
@@ -86,4 +89,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 0918896e
+// riven checksum 0570c889

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/lock-server/riven.plan.ts",
     "folder": "samples/lock-server/rewritten",
-    "digest": "e37c69913c838a9a",
+    "digest": "51ef518018a43302",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -276,4 +276,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
-// riven checksum d4460e0f
+// riven checksum 89aa2c15

@@ -8,6 +8,7 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "03efb52063a70e0f",
+  unordered: [],
   roles: {
     Notary: {
       components: {
@@ -20,4 +21,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 1cf0f413
+// riven checksum e656f7c3

@@ -8,6 +8,9 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "869459daf81cf570",
+  unordered: [
+    { first: ["Client.done"], second: ["Client.done"] },
+  ],
   roles: {
     Server: {
       components: {
@@ -55,4 +58,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum a9a73c04
+// riven checksum 482d687d

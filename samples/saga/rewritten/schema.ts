@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/saga/riven.plan.ts",
     "folder": "samples/saga/rewritten",
-    "digest": "b79ceebd7b462e25",
+    "digest": "2e5deaaa79c5474a",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -181,4 +181,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum d19fdeb3
+// riven checksum 8c45fe89

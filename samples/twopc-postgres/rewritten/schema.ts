@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc-postgres/riven.plan.ts",
     "folder": "samples/twopc-postgres/rewritten",
-    "digest": "50f2660d70996dec",
+    "digest": "47a0a6d00a6939aa",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -180,4 +180,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum ff1bd265
+// riven checksum ca9ab395

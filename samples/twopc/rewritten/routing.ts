@@ -8,6 +8,15 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "d7782d7ab0043a7b",
+  unordered: [
+    { first: ["Client.decided"], second: ["Client.decided"] },
+    { first: ["Coordinator.acked"], second: ["Coordinator.acked"], unlessSame: ["id"] },
+    { first: ["Coordinator.voted"], second: ["Coordinator.voted"], unlessSame: ["id"] },
+    { first: ["Coordinator.acked"], second: ["Coordinator.voted"] },
+    { first: ["Participant.prepare"], second: ["Participant.prepare"], unlessSame: ["id"] },
+    { first: ["Participant.commit", "Participant.abort"], second: ["Participant.commit", "Participant.abort"], unlessSame: ["id"] },
+    { first: ["Participant.prepare"], second: ["Participant.commit", "Participant.abort"] },
+  ],
   roles: {
     Coordinator: {
       components: {
@@ -55,4 +64,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 49acdc7c
+// riven checksum bcf9392f

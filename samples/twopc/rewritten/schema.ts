@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc/riven.plan.ts",
     "folder": "samples/twopc/rewritten",
-    "digest": "de604d9893fbf496",
+    "digest": "872487047491753d",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -154,4 +154,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 963d81b2
+// riven checksum 6fd964df

@@ -8,6 +8,7 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "1256ab2cc0f9cfd0",
+  unordered: [],
   roles: {
     Leader: {
       components: {
@@ -33,4 +34,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 054b0f94
+// riven checksum 1b108ce6

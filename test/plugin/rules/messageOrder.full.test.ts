@@ -256,8 +256,11 @@ it.each<Case>([
   [
     "a loan whose two messages each commute only with their own kind",
     {
-      server: borrowed(forEachRow("{ this.mirror.mark({ key: value, value }); this.mirror.drop({ key: value, value }); }")),
-      mirror: "private readonly marks = new Set<number>(); @On() mark(m: Row): void { this.marks.add(this.rows.get(m.key) ?? 0); }",
+      server: borrowed(
+        forEachRow("{ this.mirror.mark({ key: value, value }); this.mirror.drop({ key: value, value }); }"),
+      ),
+      mirror:
+        "private readonly marks = new Set<number>(); @On() mark(m: Row): void { this.marks.add(this.rows.get(m.key) ?? 0); }",
     },
     LOAN,
   ],
@@ -310,14 +313,22 @@ it.each<Case>([
 });
 
 describe("a list of unordered messages", () => {
-  const TWO_WRITES = { server: act("this.mirror.drop({ key: m.value, value: m.key }); this.mirror.set({ key: m.value, value: m.key });") };
+  const TWO_WRITES = {
+    server: act("this.mirror.drop({ key: m.value, value: m.key }); this.mirror.set({ key: m.value, value: m.key });"),
+  };
   const declaring = (entries: string): string => `${planWith(BY_KEY)}export const network = [${entries}];`;
 
   it.each([
-    ["", '{ unordered: "Mirror.set", unlessSame: "value" }, { unordered: "Mirror.drop", with: "Mirror.set", unlessSame: "value" }'],
+    [
+      "",
+      '{ unordered: "Mirror.set", unlessSame: "value" }, { unordered: "Mirror.drop", with: "Mirror.set", unlessSame: "value" }',
+    ],
     ['{ unordered: "Mirror.set" }', '{ unordered: "Mirror.drop", with: "Mirror.set", unlessSame: "value" }'],
     ['{ unordered: "Mirror.set", with: "Mirror.drop" }', '{ unordered: "Mirror.set", unlessSame: "value" }'],
-    ['{ unordered: "Mirror.set", unlessSame: "key" }, { unordered: "Mirror.drop", with: "Mirror.set" }', '{ unordered: "Mirror.set", unlessSame: "value" }'],
+    [
+      '{ unordered: "Mirror.set", unlessSame: "key" }, { unordered: "Mirror.drop", with: "Mirror.set" }',
+      '{ unordered: "Mirror.set", unlessSame: "value" }',
+    ],
   ])("is completed by the first fix, in its narrowest form: [%s]", (entries, missing) => {
     const plan = declaring(entries);
     const [error] = errorsOf(TWO_WRITES, plan, { fixes: true });
@@ -340,7 +351,9 @@ describe("a list of unordered messages", () => {
     ['{ unordered: "Mirror.set", unlessSame: [] }', "RVN410", "write it as"],
     ['"Mirror.set"', "RVN410", "write it as"],
   ])("has no entry %s", (entry, code, help) => {
-    expect(errorsOf(TWO_WRITES, declaring(entry))).toMatchObject([{ code, help: expect.stringContaining(help) as string }]);
+    expect(errorsOf(TWO_WRITES, declaring(entry))).toMatchObject([
+      { code, help: expect.stringContaining(help) as string },
+    ]);
   });
 });
 
@@ -362,7 +375,10 @@ describe("the quick fixes", () => {
     const [members, plan] = [{ server: dump(forEachRow("from.row({ key, value });")) }, planWith(BY_KEY)];
     const fixes = errorsOf(members, plan, { fixes: true }).flatMap((error) => error.fixes);
     const fixed = fixes.slice(0, 2).map(({ edits }) => applyEdits(plan, edits));
-    expect(fixed).toEqual([expect.stringContaining('[{ unordered: "Client.row", unlessSame: "key" }]'), expect.stringContaining('order: "any"')]);
+    expect(fixed).toEqual([
+      expect.stringContaining('[{ unordered: "Client.row", unlessSame: "key" }]'),
+      expect.stringContaining('order: "any"'),
+    ]);
   });
 });
 

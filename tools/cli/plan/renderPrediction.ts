@@ -1,6 +1,14 @@
 /** Renders the result of `riven plan`. */
 import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import { describeClaim, printNetwork, type Limit, type PredictedComponent, type PredictedPlan, type Prediction, type Suggestion } from "../../../plugin/internal.ts";
+import {
+  describeClaim,
+  printNetwork,
+  type Limit,
+  type PredictedComponent,
+  type PredictedPlan,
+  type Prediction,
+  type Suggestion,
+} from "../../../plugin/internal.ts";
 import { TOLERANCE } from "../../performance/optimizer/allocate.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
 import { printMicroseconds } from "../../performance/printMicroseconds.ts";
@@ -57,7 +65,7 @@ function renderClaim({ unordered, otherwise }: NonNullable<Prediction["claim"]>,
   return [
     wrap(`${bold("Check this claim.")} The plan reorders messages, and Riven has not proved that harmless:`),
     printNetwork(unordered).replace(/^/gm, "  "),
-    ...unordered.map((entry, i) => wrap(`Entry ${String(i + 1)}: ${describeClaim(entry)}`, "", "  ")),
+    wrap(`Check that ${describeClaim(unordered)}`),
     alternative,
     ...otherwise.plans.map((plan) => `  ${plan}`),
   ].join("\n");

@@ -157,7 +157,15 @@ export async function optimize(request: Request): Promise<Optimized> {
   caveats.push(...profiled.filter(isWhole).flatMap(askForPredictors));
   const entries = winner === found ? (claimed?.unordered ?? []) : [];
   if (winner === found && entries.length === 0) caveats.push(...caveatsOfOrder(found, profiled));
-  const suggestions = suggest({ roles, unordered: optionsOf(unordered), best: found, speedup: speedupOf(found), budget, conditions, fix });
+  const suggestions = suggest({
+    roles,
+    unordered: optionsOf(unordered),
+    best: found,
+    speedup: speedupOf(found),
+    budget,
+    conditions,
+    fix,
+  });
   const refused = findBlockedSteps({ roles, options: optionsOf(unordered), original, budget, horizon, conditions });
   const blocked = refused !== null && isWorthAnEdit(refused, best.speedup, suggestions) ? refused : null;
   const prediction: Prediction = {

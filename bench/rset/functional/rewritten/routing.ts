@@ -8,6 +8,7 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "84ebe4208c0e2ea7",
+  unordered: [],
   roles: {
     Leader: {
       components: {
@@ -22,4 +23,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum d0a4cd15
+// riven checksum ce29237f

@@ -8,6 +8,7 @@ import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
   messages: "88217ba5edd3ea56",
+  unordered: [],
   roles: {
     Leader: {
       components: {
@@ -32,4 +33,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum d89cfd12
+// riven checksum bb9931b9

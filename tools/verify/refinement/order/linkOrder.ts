@@ -19,7 +19,9 @@ export class LinkOrder {
     this.#run = run;
     this.#graph = graph;
     this.#replay = replay;
-    const rounds = run.activations.filter(({ fragments }) => fragments.some(({ handler }) => coordinationKind(handler) !== undefined));
+    const rounds = run.activations.filter(({ fragments }) =>
+      fragments.some(({ handler }) => coordinationKind(handler) !== undefined),
+    );
     this.#coordinated = new Set(rounds.map(consumedBy));
   }
 

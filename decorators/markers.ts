@@ -5,6 +5,7 @@
  */
 import type { AnyClass, RoleClass } from "./binding.ts";
 import { callerFile } from "./callerFile.ts";
+import { callRecorder } from "./callRecorder.ts";
 import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
 import type {
   RoleDescription,
@@ -58,10 +59,12 @@ export function markRole(
 ): ClassMarker {
   return (target, context) => {
     const description = { name: context?.name ?? declaredName(target), ...kind };
+    const recorded = callRecorder()?.(target as never, description.name);
     marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
     // A standard decorator runs before the static fields are defined, and a legacy one afterwards.
     if (context === undefined) recordMembers(target);
     else context.addInitializer(() => recordMembers(target));
+    return recorded;
   };
 }
 

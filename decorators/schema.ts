@@ -245,6 +245,28 @@ export interface WorkloadSpec {
   readonly openers?: readonly string[];
   /** The handlers, as `Role.handler`, that list, trim or configure what others use by key. A load seldom calls them. */
   readonly rare?: readonly string[];
+  /** The author's tests, as `riven verify -- COMMAND` has recorded them. */
+  readonly recorded?: readonly RecordedWorkload[];
+}
+
+export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+
+/** One recorded test. Its values are encoded; see runtime/recording/recordedValues.ts. */
+export interface RecordedWorkload {
+  /** In the order of their construction. */
+  readonly nodes: readonly { readonly role: string; readonly args: readonly Json[] }[];
+  readonly messages: readonly RecordedMessage[];
+}
+
+export interface RecordedMessage {
+  readonly role: string;
+  /** The position of the receiver among the nodes of its role. */
+  readonly node: number;
+  readonly handler: string;
+  readonly payload: Json;
+  readonly sender?: string | undefined;
+  /** The strings in the reply that may have been drawn. */
+  readonly ids: readonly string[];
 }
 
 /** A test of a string in the protocol's source, as a regular expression. */

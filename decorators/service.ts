@@ -1,7 +1,6 @@
 import { callerFile } from "./callerFile.ts";
 import { markRole } from "./markers.ts";
 import type { ComponentStep } from "./planTypes.ts";
-import { serviceRecorder } from "./serviceRecorder.ts";
 
 /** The name of a parameter, a path such as `"order.sku"`, or a list of those. */
 type Columns = string | readonly string[];
@@ -65,10 +64,5 @@ export function Service<R, A extends readonly unknown[]>({ ahead }: ServiceOptio
   context?: ClassDecoratorContext,
 ) => void {
   const kind = { external: false, isService: true, ...(ahead && { ahead }) } as const;
-  const mark = markRole("@Service", kind, callerFile(Service)) as (target: unknown, context: unknown) => void;
-  return (target, context) => {
-    const recorded = serviceRecorder()?.(target as never, context?.name ?? target.name);
-    mark(target, context);
-    return recorded;
-  };
+  return markRole("@Service", kind, callerFile(Service)) as (target: unknown, context: unknown) => void;
 }

@@ -1,12 +1,15 @@
-/** The entry file for the tools that read a recording of services. */
+/** The entry file for the tools that read a recording of calls. */
 export { readRecording, RECORDING_VARIABLE } from "./recorder.ts";
 export {
   type HandleAnswer,
-  type Handles,
   idsIn,
   printQuestion,
+  type RecordedCall,
+  type RecordedInstance,
   type RecordedSignatures,
   RECORDED_METHODS_VARIABLE,
-  recordingsOf,
-  type ServiceRecording,
-} from "./serviceEntries.ts";
+  type RecordedTest,
+  testsIn,
+} from "./callEntries.ts";
+export { findMisfit } from "./findMisfit.ts";
+export { decodeValue, encodeValue } from "./recordedValues.ts";

@@ -3,7 +3,7 @@
  * own, with one line of JSON for each entry, so a process that is killed loses at most its last line.
  */
 import { randomUUID } from "node:crypto";
-import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 
 /** The environment variable that names the directory of the recording. */
@@ -23,8 +23,11 @@ export function openRecorder(): Recorder<RecordedEntry> | undefined {
   const directory = process.env[RECORDING_VARIABLE];
   if (directory === undefined || directory === "") return undefined;
   const file = join(directory, `${randomUUID()}.jsonl`);
+  // A simulation within a test traps the exports of `node:fs`.
+  const [open, write] = [openSync, writeSync];
+  let descriptor: number | undefined;
   // The calls may hold keys and other secrets.
-  return { write: (entry) => appendFileSync(file, `${JSON.stringify(entry)}\n`, { mode: 0o600 }) };
+  return { write: (entry) => void write((descriptor ??= open(file, "a", 0o600)), `${JSON.stringify(entry)}\n`) };
 }
 
 /** Lists the entries of all processes. Those of one process keep their order. */

@@ -46,9 +46,10 @@ export type Choose = (n: number) => number;
  * - `generated`: a few distinct keys, literals from the source, and values received earlier
  * - `boundary`: the same, mixed with values such as `""`, `Infinity` and `1e300`
  * - `long`: also bursts of one operation, as long as the numbers in the source
+ * - `recorded`: the calls of one of the author's tests, and mutations of them
  * - `load`: more keys, and every client waits for replies; for measuring
  */
-export type ClientStyle = "generated" | "boundary" | "long" | "load";
+export type ClientStyle = "generated" | "boundary" | "long" | "recorded" | "load";
 
 /** The nodes of one external role. */
 export interface ExternalClients {

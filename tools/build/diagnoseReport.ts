@@ -3,6 +3,7 @@ import { catalog, createDiagnostic, type Diagnostic, isDisabled } from "../../pl
 import { isRewritten, messageOf, type Span } from "../../plugin/model/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
 import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
+import { howToComplete, neverCompleted, printHandler } from "../verify/completion.ts";
 import { isDifference, mayComeFromSharing, printHeadline, type Problem } from "../verify/verdict.ts";
 import type { FoundCounterexample, VerificationReport } from "../verify/worker/job.ts";
 
@@ -76,6 +77,7 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
   return [
     ...errors,
     ...runaways,
+    ...(errors.length > 0 ? [] : warnOfFailures(report, compiled)),
     ...warnOfMisses(report, compiled),
     ...untested,
     ...diagnoseGaps(gaps, isUnverified, compiled),
@@ -91,6 +93,18 @@ function diagnoseGaps(scenario: readonly string[], isUnverified: boolean, compil
   if (!isUnverified || !needsRuns) return [warning];
   const help = `${catalog.RVN435.help} ${WAIVER}`;
   return [createDiagnostic("RVN436", "no run has compared the rewrite with the original", plan, { scenario, help })];
+}
+
+/** Runs in which a handler only throws compare nothing behind its validation. */
+function warnOfFailures({ reach, workloads }: VerificationReport, compiled: Compiled): readonly Diagnostic[] {
+  return neverCompleted(reach).map(({ handler }) =>
+    createDiagnostic(
+      "RVN435",
+      `${printHandler(handler, "`")} never completed in the verifier's runs`,
+      handlerSpan(compiled, handler) ?? planSpan(compiled, handler),
+      { label: "this handler is not verified", help: howToComplete(workloads) },
+    ),
+  );
 }
 
 /** Warns of each predictor whose handler has called the functions of the front, but never with the predicted operands. */
@@ -123,14 +137,15 @@ export function diagnoseFailure(message: string, compiled: Compiled): Diagnostic
 }
 
 function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: Compiled): Diagnostic {
-  const { headline, problem, handlers, history, workload, seed, faults } = counterexample;
+  const { headline, problem, handlers, history, workload, seed, faults, clients } = counterexample;
   const sentence = printHeadline(headline);
   const fits = sentence.length <= LONGEST_HEADLINE;
   const message = fits ? sentence : abbreviate(headline.seen, LONGEST_HEADLINE - 1);
   const rest = message === headline.seen ? headline.inOriginal : sentence;
   const hasDetails = problem.kind === "replay mismatch" && headline.inOriginal === undefined;
   const details = hasDetails ? problem.trace.filter(isDifference) : [];
-  const replay = `riven verify --workload ${workload} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
+  const size = clients === undefined ? "" : ` --clients ${String(clients)}`;
+  const replay = `riven verify --workload ${workload}${size} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
   const blamed = blameIsolation(problem, isolatedSpan(compiled, problem.handler ?? handlers.at(-1)));
   const help = blamed?.help ?? helpFor(problem, history.length > 0);
   return createDiagnostic("RVN432", message, blamed?.span ?? planSpan(compiled, handlers.at(-1)), {

@@ -3,26 +3,17 @@ import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createDiagnostic, type Diagnostic, isDisabled } from "../../plugin/diagnostics/index.ts";
-import {
-  type CompileResult,
-  type ProvedService,
-  printPlainModule,
-  provedAmong,
-  readCached,
-  writeCached,
-} from "../../plugin/internal.ts";
+import { type CompileResult, type ProvedService, printPlainModule, provedAmong } from "../../plugin/internal.ts";
 import { ownModule } from "../../plugin/loader/ownModule.ts";
-import type { ServiceRecording } from "../../runtime/recording/index.ts";
 import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
 import type { ThreadTestJob, ThreadTestReport } from "../verify/threads/job.ts";
+import { recordingsOfService } from "./recordedTests.ts";
 import { spawnJob } from "./spawnJob.ts";
 import { openEntry } from "./verificationCache.ts";
 
 const MAIN = ownModule("tools/verify/threads/threadTestMain");
 /** Each call has a limit of its own. This one catches a module that never loads. */
 const TIMEOUT_MINUTES = 1;
-/** Each takes two starts of the service. */
-const MOST_RECORDINGS = 8;
 const CALLS_SHOWN = 6;
 
 export interface TestedService {
@@ -38,7 +29,7 @@ export interface TestedService {
 export function testOnThreads(compiled: CompileResult, onStart?: (name: string) => void): readonly TestedService[] {
   return testableIn(compiled).map((service) => {
     const { name, span, plain, promised } = service;
-    const recordings = (readCached(compiled.folder, `recording-${name}`, name) ?? []) as readonly ServiceRecording[];
+    const recordings = recordingsOfService(compiled.folder, name, plain);
     const [file, module] = [join(compiled.root, span.file), printPlainModule(plain, "module", name)];
     const job: ThreadTestJob = { name, file, module, recordings, generates: promised.length === 0 };
     if (recordings.length === 0 && !job.generates) return { name, cached: false, diagnostics: [] };
@@ -55,23 +46,6 @@ export function testOnThreads(compiled: CompileResult, onStart?: (name: string) 
 /** A class that stays whole runs on one thread anyway. */
 export function testableIn({ services, files }: CompileResult): readonly ProvedService[] {
   return files.length === 0 ? [] : provedAmong(services).filter(({ plain }) => plain.isWhole !== true);
-}
-
-/** Replaces the recordings of a service by the few that call the most methods. Returns their number. */
-export function keepRecordings(folder: string, name: string, recordings: readonly ServiceRecording[]): number {
-  const kept: ServiceRecording[] = [];
-  const methodsOf = ({ calls }: ServiceRecording): ReadonlySet<string> => new Set(calls.map(({ method }) => method));
-  let rest = [...new Map(recordings.map((recording) => [JSON.stringify(recording), recording])).values()];
-  let covered = new Set<string>();
-  while (kept.length < MOST_RECORDINGS) {
-    const gain = (recording: ServiceRecording): number => methodsOf(recording).difference(covered).size;
-    const [best, ...others] = rest.toSorted((a, b) => gain(b) - gain(a) || b.calls.length - a.calls.length);
-    if (best === undefined) break;
-    kept.push(best);
-    [rest, covered] = [others, covered.union(methodsOf(best))];
-  }
-  writeCached(folder, `recording-${name}`, name, kept);
-  return kept.length;
 }
 
 function spawnTest(job: ThreadTestJob): ThreadTestReport {

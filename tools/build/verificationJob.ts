@@ -1,6 +1,6 @@
 /** Describes a compiled protocol to the verifier. */
 import { join } from "node:path";
-import type { WorkloadSpec } from "../../decorators/schema.ts";
+import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 import {
   type CompileResult,
   deriveWorkload,
@@ -12,6 +12,7 @@ import {
 } from "../../plugin/internal.ts";
 import type { Protocol } from "../../plugin/model/index.ts";
 import type { VerificationJob } from "../verify/worker/job.ts";
+import { recordedWorkloads } from "./recordedTests.ts";
 
 /** The budget scales with the number of handlers, because a larger protocol has longer runs and more paths. */
 const BUDGET = { perHandler: 1500, min: 7500, max: 36_000 };
@@ -31,7 +32,7 @@ export function jobForOutput(
   const roles = Object.fromEntries(Object.entries(schema.roles).filter(([name]) => !plain.includes(name)));
   const overlay = Object.fromEntries(files.map(({ path, text }) => [join(root, path), text]));
   return {
-    ...jobFor(folder, deriveWorkload(folder, protocol, { ...schema, roles }), roleModules(root, protocol)),
+    ...jobFor(folder, specFor(folder, protocol, { ...schema, roles }), roleModules(root, protocol)),
     rewrittenModule: outputIndex(folder, (path) => Object.hasOwn(overlay, path)),
     overlay,
     // A `run.ts` lists the nodes of a cluster, among which are the plain services.
@@ -39,6 +40,12 @@ export function jobForOutput(
     budget: buildBudget(protocol),
     shrink: SHRINK_RUNS,
   };
+}
+
+/** Describes the clients of a protocol: those to generate, and the recorded ones. */
+export function specFor(folder: string, protocol: Protocol, schema: ProtocolSchema): WorkloadSpec {
+  const recorded = recordedWorkloads(folder, protocol, schema);
+  return { ...deriveWorkload(folder, protocol, schema), ...(recorded.length > 0 && { recorded }) };
 }
 
 /** Returns the number of steps that a build simulates. `npm run bench -- latency` measures what they cost. */

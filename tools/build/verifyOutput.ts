@@ -8,6 +8,7 @@ import type { CompileResult } from "../../plugin/internal.ts";
 import type { VerificationReport } from "../verify/worker/job.ts";
 import type { UnstableRoute } from "../verify/worker/routingStability.ts";
 import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
+import { diagnoseRecording } from "./recordedTests.ts";
 import { spawnVerifier } from "./spawnVerifier.ts";
 import { openCacheEntry } from "./verificationCache.ts";
 import { jobFor, jobForOutput, type Destination } from "./verificationJob.ts";
@@ -28,6 +29,11 @@ export interface VerifiedOutput {
  * @param onStart Called before the verifier starts, on a cache miss.
  */
 export function verifyOutput(compiled: CompileResult, onStart?: () => void, destination?: Destination): VerifiedOutput {
+  const verified = verifyFiles(compiled, onStart, destination);
+  return { ...verified, diagnostics: [...verified.diagnostics, ...diagnoseRecording(compiled)] };
+}
+
+function verifyFiles(compiled: CompileResult, onStart?: () => void, destination?: Destination): VerifiedOutput {
   const job = jobForOutput(compiled, destination);
   if (job === undefined) return { diagnostics: [], cached: false };
   const entry = openCacheEntry(compiled.folder, job);

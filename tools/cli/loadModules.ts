@@ -11,7 +11,7 @@ import {
   type SystemDefinition,
 } from "../../runtime/index.ts";
 import { compileCached } from "../build/compilation.ts";
-import { jobFor } from "../build/verificationJob.ts";
+import { jobFor, specFor } from "../build/verificationJob.ts";
 import { defaultOf } from "../cluster/importedModule.ts";
 import type { BranchCounter } from "../verify/branches.ts";
 import { openProgram } from "../verify/worker/openProgram.ts";
@@ -20,7 +20,6 @@ import { type Diagnostic, isError } from "../../plugin/diagnostics/index.ts";
 import {
   compareEmitted,
   type CompileResult,
-  deriveWorkload,
   findModule,
   isOfLanguage,
   mentionsMarker,
@@ -146,6 +145,7 @@ export interface LoadedWorkloads {
   readonly rewritten: RewrittenSystem;
   /** Undefined when `run.ts` describes roles that are declared outside its folder. */
   readonly source: ProtocolSource | undefined;
+  readonly compiled: CompileResult | undefined;
   readonly counter?: BranchCounter;
 }
 
@@ -165,11 +165,11 @@ export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadN
     // Only warn: simulating edited or outdated output is harmless, and is a way to test it.
     const staleness = findStaleness(folder, compiled, io);
     if (staleness !== undefined) io.err(`warning: ${staleness.message} ${staleness.help}\n`);
-    return { workloads: [first, ...others], source, rewritten: await loadRewritten(folder, io) };
+    return { workloads: [first, ...others], source, compiled, rewritten: await loadRewritten(folder, io) };
   }
   throw new UsageError(
     `There is no ${String(selected)} workload in ${displayPath(folder, io.cwd)}.`,
-    `Available workloads: ${all.map(({ name }) => name).join(", ")}. The declared workload needs a run.ts.`,
+    `Available workloads: ${all.map(({ name }) => name).join(", ")}. The declared workload needs a run.ts, and a recorded one riven verify -- COMMAND.`,
   );
 }
 
@@ -189,9 +189,9 @@ export async function loadProbedWorkloads(folder: string, io: Io, selected?: Wor
       .map(({ name, system }) => ({ name, system: withModules(system, source.modules) }));
     if (first === undefined) return loaded;
     return {
+      ...loaded,
       workloads: [first, ...others],
       rewritten: await program.loadRewritten(),
-      source,
       counter: program.counter,
     };
   } catch (error) {
@@ -274,7 +274,7 @@ function readSource(folder: string, io: Io): { source: ProtocolSource; compiled:
   requireComponents(compiled, io);
   const { root, protocol } = compiled;
   return {
-    source: { spec: deriveWorkload(folder, protocol, schema()), modules: roleModules(root, protocol) },
+    source: { spec: specFor(folder, protocol, schema()), modules: roleModules(root, protocol) },
     compiled,
   };
 }

@@ -2,7 +2,7 @@
 export { verifySystem } from "./campaign/verifySystem.ts";
 export type { VerifyOptions } from "./campaign/verifyOptions.ts";
 export type { Reach, Rejected } from "./reach.ts";
-export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";
+export { generateWorkload, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
   replay,

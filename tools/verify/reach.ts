@@ -48,6 +48,8 @@ export interface HandlerCount {
   readonly activations: number;
   /** The number of activations that threw, in both systems. */
   readonly failures: number;
+  /** The number of requests that ended with neither a reply nor an error, as after a crash. Absent if there are none. */
+  readonly unanswered?: number;
   /** A description of the first failure, with its payload and error. */
   readonly example?: string;
 }
@@ -73,11 +75,20 @@ export function instancesOf({ cause, fragments }: Activation): readonly Deployed
   return [...(front === undefined ? [] : [front]), ...fragments.map(({ instance }) => instance)];
 }
 
+/** Lists the ids of the requests to which a server has sent a result or an error. */
+function endedRequests({ activations }: SimulatedRun): ReadonlySet<string> {
+  const sent = activations.flatMap(({ fragments }) => fragments).flatMap((fragment) => fragment.sent);
+  return new Set(sent.flatMap(({ handler, ask }) => (ask && resumptionOf(handler) ? [ask.id] : [])));
+}
+
 export class ReachCounter {
   readonly #deployment: Deployment;
   readonly #ran = new Set<string>();
   readonly #instances = new Set<number>();
-  readonly #handlers = new Map<string, { activations: number; failures: number; example?: string }>();
+  readonly #handlers = new Map<
+    string,
+    { activations: number; failures: number; unanswered?: number; example?: string }
+  >();
   readonly #predictions: Record<string, boolean> = {};
 
   #rejected: Rejected | undefined;
@@ -90,8 +101,9 @@ export class ReachCounter {
     this.#rejected = mergeRejected(this.#rejected, rejectedIn(run));
     for (const { event } of run.external)
       if (event.kind === "received") this.#ran.add(`${event.node.role}.${event.message}`);
+    const ended = endedRequests(run);
     for (const activation of run.activations) {
-      const { node, handler, fragments } = activation;
+      const { node, handler, fragments, cause } = activation;
       if (coordinationKind(handler) !== undefined) continue;
       const name = `${node.role}.${handler}`;
       const count = this.#handlers.get(name) ?? { activations: 0, failures: 0 };
@@ -101,6 +113,8 @@ export class ReachCounter {
       const resumption = resumptionOf(handler);
       if (resumption?.kind === "timer") this.#ran.add(`${node.role}.${resumption.handler}`);
       count.activations++;
+      const request = cause.kind === "message" && resumption === undefined ? cause.message.ask : undefined;
+      if (request !== undefined && !ended.has(request.id)) count.unanswered = (count.unanswered ?? 0) + 1;
       for (const { wasPredicted } of fragments)
         if (wasPredicted !== undefined)
           this.#predictions[`${node.role}.${resumption?.handler ?? handler}`] ||= wasPredicted;
@@ -143,7 +157,9 @@ export function mergeReach(a: Reach, b: Reach): Reach {
   for (const count of b.handlers) {
     const known = handlers.get(count.handler);
     const activations = count.activations + (known?.activations ?? 0);
-    handlers.set(count.handler, { ...count, ...known, activations, failures: count.failures + (known?.failures ?? 0) });
+    const failures = count.failures + (known?.failures ?? 0);
+    const unanswered = (count.unanswered ?? 0) + (known?.unanswered ?? 0);
+    handlers.set(count.handler, { ...count, ...known, activations, failures, ...(unanswered > 0 && { unanswered }) });
   }
   const predictions = { ...a.predictions };
   for (const [handler, hasHit] of Object.entries(b.predictions ?? {})) predictions[handler] ||= hasHit;

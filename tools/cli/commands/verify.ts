@@ -1,18 +1,27 @@
-import { Option } from "commander";
+import { InvalidArgumentError, Option } from "commander";
 import { isError } from "../../../plugin/diagnostics/index.ts";
-import { hasService } from "../../../plugin/internal.ts";
+import { hasRoles, hasService } from "../../../plugin/internal.ts";
 import { findAheadModules } from "../../../plugin/loader/findAheadModules.ts";
 import { compileCached } from "../../build/compilation.ts";
+import { diagnoseRecording } from "../../build/recordedTests.ts";
 import { testableIn } from "../../build/testOnThreads.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
-import { verifyStages, totalsOf, type Stage, type VerifiedStage, MAX_STEPS } from "../../verify/campaign/campaign.ts";
+import {
+  exactReplay,
+  verifyStages,
+  totalsOf,
+  type Stage,
+  type VerifiedStage,
+  MAX_STEPS,
+} from "../../verify/campaign/campaign.ts";
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
+import { isRecorded, isWorkloadName } from "../../verify/campaign/workloads.ts";
 import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
 import { describeKind } from "../../verify/counterexample/observation/headline.ts";
 import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
 import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
-import { WORKLOADS, type Violation, type Workload, type WorkloadName } from "../../verify/index.ts";
+import { type Violation, type Workload, type WorkloadName } from "../../verify/index.ts";
 import type { RivenCommand } from "../command.ts";
 import { compilerProgress, type Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
@@ -31,7 +40,7 @@ import {
 } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
 import { reportCounterexample } from "../verify/reportCounterexample.ts";
-import { recordAndTest, testPlainServices } from "../verify/verifyPlainServices.ts";
+import { recordAndVerify, testPlainServices } from "../verify/verifyWithCalls.ts";
 
 interface VerifyCommandOptions extends OutputOptions {
   readonly seeds: number;
@@ -54,7 +63,7 @@ export function declare(command: RivenCommand): void {
       "Runs the rewritten protocol in a simulator that delivers messages in any order, and replays the original against " +
         "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample, " +
         "says what a client saw, and shows the activations that matter. --verbose shows all, with their code. " +
-        "After --, it takes a command, such as your tests, and tests plain services and the claims of Ahead and pure with its calls.",
+        "After --, it takes a command, such as your tests, records its calls for this and later builds, and tests the rewrite, plain services and the claims of Ahead and pure with them.",
     )
     .argument(
       "[folder]",
@@ -64,8 +73,8 @@ export function declare(command: RivenCommand): void {
     .addOption(
       new Option(
         "--workload <name>",
-        "use only these clients: those of run.ts, or generated ones with ordinary values, boundary values or long runs (default: all)",
-      ).choices(WORKLOADS),
+        "use only these clients: declared (those of run.ts), generated, boundary, long, or a recorded test such as recorded-1 (default: all)",
+      ).argParser(parseWorkload),
     )
     .addOption(
       new Option("--seed <n>", "run only this seed, for example to reproduce a violation")
@@ -99,15 +108,24 @@ export function declare(command: RivenCommand): void {
     });
 }
 
+function parseWorkload(name: string): WorkloadName {
+  if (isWorkloadName(name)) return name;
+  throw new InvalidArgumentError("Allowed choices are declared, generated, boundary, long, recorded-1, recorded-2, ….");
+}
+
 async function withCommand(folder: string, command: readonly string[], context: Context): Promise<Outcome> {
   const path = existingFolder(folder, context.io.cwd);
-  const compiled = hasService(path) ? compileCached(path, compilerProgress(context)).result : undefined;
+  const compiled = hasRoles(path) ? compileCached(path, compilerProgress(context)).built() : undefined;
   if (compiled?.diagnostics.some(isError) === true)
     return { diagnostics: compiled.diagnostics, root: compiled.root, text: "", result: null };
-  if (compiled === undefined || testableIn(compiled).length === 0) return verifyCommand(folder, command, context);
-  const tested = await recordAndTest(compiled, command, context);
-  if (findAheadModules(path).length === 0) return tested;
-  return joinOutcomes(await verifyCommand(folder, command, context), tested);
+  if (compiled === undefined || (compiled.plans.length === 0 && testableIn(compiled).length === 0))
+    return verifyCommand(folder, command, context);
+  const verified = await recordAndVerify(compiled, command, context);
+  if (findAheadModules(path).length === 0) return verified;
+  const inPlace = await verifyCommand(folder, command, context);
+  // The command may be meant for the uses of Ahead alone.
+  const isUncalled = verified.diagnostics === undefined && testableIn(compiled).length === 0;
+  return joinOutcomes(inPlace, isUncalled ? { ...verified, failed: false } : verified);
 }
 
 async function sampleRuns(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
@@ -129,13 +147,14 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   const unsettled = stages[0]?.verdict === "bound reached" ? stages[0] : undefined;
   const decisive = (refuted ?? unsettled ?? exercising ?? stages[0]) as VerifiedStage;
   const { name: workload, violations, coverage } = decisive;
-  const { system, faults } = decisive.options;
+  const { system, faults, clients } = decisive.options;
   const result = { ...totals, verdict: "counterexample", workload, violations, coverage, counterexample: null };
 
   if (violations[0] !== undefined) {
     const explained = explain(violations[0], decisive, folder, options, context);
     const command = commandFor(displayPath(folder, io.cwd), {
       ...options,
+      ...(clients !== undefined && { clients }),
       ...(faults === true && { faults }),
       ...(workload !== loaded.workloads[0].name && { workload }),
     });
@@ -150,7 +169,8 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   const failed = isInconclusive(summary);
   const reason = totals.unfinishedRuns > 0 ? "bound reached" : "nothing exercised";
   const text = renderVerification(summary, system.name, colours);
-  return { text, result: { ...result, verdict: failed ? reason : "refines" }, failed };
+  const warnings = loaded.compiled && { diagnostics: diagnoseRecording(loaded.compiled), root: loaded.compiled.root };
+  return { ...warnings, text, result: { ...result, verdict: failed ? reason : "refines" }, failed };
 }
 
 function listStages(
@@ -162,7 +182,7 @@ function listStages(
   const settings = { rewritten, clients, operations, partitions, firstSeed: seed };
   let reported = performance.now();
   const stageOf = ({ name, system }: Workload, isFirst: boolean, faults = options.faults): Stage => {
-    const seeds = seed === undefined ? Math.ceil(options.seeds * shareOf(name, isFirst)) : 1;
+    const seeds = seed === undefined ? Math.ceil(options.seeds * shareOf(name, isFirst, workloads)) : 1;
     const onProgress = ({ done }: VerifyProgress): void => {
       if (done % PROGRESS_STEP !== 0 && performance.now() < reported + PROGRESS_MILLISECONDS) return;
       reported = performance.now();
@@ -175,7 +195,10 @@ function listStages(
   };
   // A seed identifies one run of one workload.
   if (seed !== undefined) return [stageOf(workloads[0], true)];
-  const stages = workloads.map((workload, i) => stageOf(workload, i === 0));
+  const stages = [
+    ...workloads.map((workload, i) => stageOf(workload, i === 0)),
+    ...workloads.filter(({ name }) => isRecorded(name)).map((workload) => exactReplay(workload, rewritten)),
+  ];
   // A build gives generated clients faults, whatever run.ts says.
   const generated = workloads.find(({ name, system }) => name === "generated" && system.simulation?.faults === false);
   return generated === undefined || options.faults !== undefined
@@ -184,8 +207,9 @@ function listStages(
 }
 
 /** Returns the number of a workload's runs for each of `--seeds`. */
-function shareOf(name: WorkloadName, isFirst: boolean): number {
+function shareOf(name: WorkloadName, isFirst: boolean, workloads: readonly Workload[]): number {
   if (isFirst) return 1;
+  if (isRecorded(name)) return 1 / 4 / workloads.filter((workload) => isRecorded(workload.name)).length;
   return name === "long" ? 1 / 100 : 1 / 4;
 }
 

@@ -20,8 +20,8 @@ export async function verifyCommand(folder: string, command: readonly string[], 
   const modules = findAheadModules(existingFolder(folder, io.cwd));
   if (modules.length === 0)
     throw new UsageError(
-      `No module in ${folder} imports Ahead, and no plain service there is partitioned.`,
-      "To verify a protocol or another service, omit -- and the command.",
+      `No module in ${folder} imports Ahead, and no role or service there is rewritten.`,
+      "Name the folder of a protocol with a plan, or of a service.",
     );
   const applications = await checkModules(modules, context);
   const { outcome, built } = await linkApplications(applications);

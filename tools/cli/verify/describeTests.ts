@@ -16,15 +16,17 @@ export function describeTests(
     const { name, report, cached } = service;
     if (report === undefined)
       return [`not tested: ${name} has \`isolated\`, so it gets no generated calls. Record some with ${record}.`];
-    if (verdictOf(service) !== "tested")
+    if (report.difference !== undefined || report.recorded + report.generated === 0)
       return report.difference === undefined ? [`not tested: no call of ${name} was compared.`] : [];
     const { recorded, generated, neverReturned } = report;
     const kinds = Object.entries({ recorded, generated }).filter(([, calls]) => calls > 0);
     const calls = kinds.map(([kind, number]) => count(number, `${kind} call`)).join(" and ");
-    const help = recorded === 0 ? ` To add the calls of your tests, run ${record}.` : "";
+    const answered = `${name} answered ${calls} alike on one thread and on two${cached ? " (cached)" : ""}.`;
+    if (neverReturned.length === 0) return [`${colours.green("tested")}: ${answered}`];
+    const failing = new Intl.ListFormat("en").format(neverReturned.map((method) => `${name}.${method}`));
+    const help = recorded === 0 ? "To add the calls of your tests, run" : "Add a test that makes such a call, and run";
     return [
-      `${colours.green("tested")}: ${name} answered ${calls} alike on one thread and on two${cached ? " (cached)" : ""}.`,
-      ...(neverReturned.length === 0 ? [] : [`No call got a result from ${neverReturned.join(", ")}.${help}`]),
+      `${colours.red("not tested")}: ${failing} never completed. Apart from that, ${answered} ${help} ${record}.`,
     ];
   };
   const result = tested.map((service) => {
@@ -42,5 +44,7 @@ export function describeTests(
 
 export function verdictOf({ report }: TestedService): "tested" | "not tested" | "counterexample" {
   if (report?.difference !== undefined) return "counterexample";
-  return report === undefined || report.recorded + report.generated === 0 ? "not tested" : "tested";
+  return report === undefined || report.recorded + report.generated === 0 || report.neverReturned.length > 0
+    ? "not tested"
+    : "tested";
 }

@@ -1,8 +1,9 @@
 import type { VerifiedOutput } from "../../build/verifyOutput.ts";
 import { type Colours, count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
+import { isRecorded } from "../../verify/campaign/workloads.ts";
 import type { Context } from "../context.ts";
-import { gradeOf, renderGaps } from "./renderReach.ts";
+import { describeFailing, gradeOf, renderGaps } from "./renderReach.ts";
 
 /**
  * Returns the text and JSON that `riven build` prints about its verification, except for diagnostics.
@@ -18,7 +19,7 @@ export function describeVerification(
   const { report, diagnostics, cached } = verified;
   const { inputs: _inputs, ...details } = report ?? { inputs: [] };
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
-  if (isRefused || report === undefined || gradeOf(report) === "not verified") {
+  if (isRefused || report === undefined || report.runs === 0) {
     const isRefuted = diagnostics.some(({ code }) => code === "RVN432" || code === "RVN433");
     const summary = isRefused ? "" : describeVerdict(verified, colours);
     const diagram = verbose ? report?.counterexample?.diagram : undefined;
@@ -36,11 +37,17 @@ export function describeVerification(
 
 /** Sums up a verification that has found no error, in one sentence. */
 export function describeVerdict({ report, cached }: VerifiedOutput, colours: Colours): string {
-  if (report === undefined || gradeOf(report) === "not verified")
-    return "not verified: no run was compared with the original.";
+  if (report === undefined || report.runs === 0) return "not verified: no run was compared with the original.";
   const { runs, workloads } = report;
-  const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
-  return wrap(
-    `${colours.green(gradeOf(report))}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`,
-  );
+  const kinds = [
+    "generated clients",
+    ...(workloads.some(isRecorded) ? ["recorded calls"] : []),
+    ...(workloads.includes("declared")
+      ? [workloads.some(isRecorded) ? "the clients of run.ts" : "those of run.ts"]
+      : []),
+  ];
+  const matched = `${count(runs, "run")} with ${new Intl.ListFormat("en").format(kinds)} matched the original${cached ? " (cached)" : ""}.`;
+  const failing = describeFailing(report);
+  if (failing !== undefined) return wrap(`${colours.red("not verified")}: ${failing}. Apart from that, ${matched}`);
+  return wrap(`${colours.green(gradeOf(report))}: ${matched}`);
 }

@@ -1,7 +1,7 @@
 /** States what a passed verification did not exercise. */
-import { describeHandler, resumptionOf } from "../../../runtime/wire/reservedHandlers.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import type { Totals } from "../../verify/campaign/campaign.ts";
+import { neverCompleted, printHandler } from "../../verify/completion.ts";
 import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
 
 /** More names than this are counted, not listed; `--json` has all of them. */
@@ -13,9 +13,15 @@ export const HOW_TO_EXERCISE =
 /** Grades a verification that has found no counterexample. */
 export function gradeOf(totals: Totals): "verified" | "partly verified" | "not verified" {
   const { runs, reach, caveats, unfinishedRuns, endedEarly } = totals;
-  if (runs === 0 || reach === undefined) return "not verified";
+  if (runs === 0 || reach === undefined || neverCompleted(reach).length > 0) return "not verified";
   const isPartial = hasGaps(reach) || caveats.length > 0 || unfinishedRuns > 0 || endedEarly === true;
   return isPartial ? "partly verified" : "verified";
+}
+
+/** Names the handlers that only threw, as a clause. Returns undefined if there are none. */
+export function describeFailing({ reach }: Totals): string | undefined {
+  const names = neverCompleted(reach).map(({ handler }) => printHandler(handler));
+  return names.length === 0 ? undefined : `${new Intl.ListFormat("en").format(names)} never completed`;
 }
 
 /** Returns one indented item for everything that a verification has left unchecked. */
@@ -30,25 +36,12 @@ export function renderGaps({ unfinishedRuns, endedEarly, skipsInvariants, reach,
 }
 
 /** Tests whether a branch, handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
-export function hasGaps({
-  unreachedHandlers,
-  unreachedForwards,
-  unreachedPartitions,
-  handlers,
-  rejected,
-  branches,
-}: Reach): boolean {
+export function hasGaps(reach: Reach): boolean {
+  const { unreachedHandlers, unreachedForwards, unreachedPartitions, rejected, branches } = reach;
   const unreached = unreachedHandlers.length + unreachedForwards.length + unreachedPartitions.length;
   return (
-    unreached + (branches?.unreached.length ?? 0) > 0 ||
-    rejected !== undefined ||
-    handlers.some(({ handler, activations, failures }) => failures === activations && !isDeadline(handler))
+    unreached + (branches?.unreached.length ?? 0) > 0 || rejected !== undefined || neverCompleted(reach).length > 0
   );
-}
-
-/** A deadline rejects the awaited promise by design, so its failures show no gap. */
-function isDeadline(handler: string): boolean {
-  return resumptionOf(handler)?.kind === "deadline";
 }
 
 /** Returns one indented item for each gap, failing handler and caveat. */
@@ -57,8 +50,7 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     .filter(({ failures }) => failures > 0)
     .map(({ handler, activations, failures, example = "" }) => {
       const share = failures === activations ? "all" : `${String(failures)} of`;
-      const [role = "", name = ""] = handler.split(/\.(.*)/);
-      const subject = resumptionOf(name) === undefined ? handler : `In ${role}, ${describeHandler(name)}`;
+      const subject = printHandler(handler).replace(/^in /, "In ");
       return `${subject} threw in ${share} ${count(activations, "activation")}, in the original too. For example, ${example}`;
     });
   return [
@@ -67,7 +59,7 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     ...renderUnreached("partition", reach.unreachedPartitions),
     ...(reach.unreachedHandlers.length > 0
       ? [
-          "help: a client in run.ts can send the messages that reach such a handler. Only `riven verify --faults` runs an `@OnRecover` handler.",
+          "help: a client in run.ts, or a test that `riven verify -- npm test` records, can send the messages that reach such a handler. Only `riven verify --faults` runs an `@OnRecover` handler.",
         ]
       : []),
     ...failing,

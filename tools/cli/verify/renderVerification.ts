@@ -1,10 +1,13 @@
 /** Renders the result of `riven verify` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
+import { total } from "../../collections.ts";
 import type { Totals, VerifiedStage } from "../../verify/campaign/campaign.ts";
+import { isRecorded } from "../../verify/campaign/workloads.ts";
+import { completesNothing, howToComplete } from "../../verify/completion.ts";
 import { comparedRuns, printHeadline } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import type { Coverage, Headline, Problem, Violation } from "../../verify/index.ts";
-import { gradeOf, HOW_TO_EXERCISE, renderGaps } from "./renderReach.ts";
+import { describeFailing, gradeOf, HOW_TO_EXERCISE, renderGaps } from "./renderReach.ts";
 
 interface Summary extends Totals {
   /** The coverage of the first stage that has exercised the rewrite. */
@@ -14,13 +17,13 @@ interface Summary extends Totals {
 
 /** A rewrite that never settles under some schedules shows only as unfinished runs, so the main workload must have none. */
 export function isInconclusive(summary: Summary): boolean {
-  return summary.coverage.unfinishedRuns > 0 || gradeOf(summary) === "not verified";
+  return summary.coverage.unfinishedRuns > 0 || summary.runs === 0 || completesNothing(summary.reach);
 }
 
 /** Renders a verification that has found no counterexample. */
 export function renderVerification(summary: Summary, system: string, colours: Colours): string {
   const { coverage, further, unfinishedRuns } = summary;
-  if (isInconclusive(summary)) {
+  if (coverage.unfinishedRuns > 0 || summary.runs === 0) {
     const [reason, help] =
       unfinishedRuns > 0
         ? [`${runs(unfinishedRuns)} did not reach quiescence within the step limit`, HOW_TO_FINISH]
@@ -32,11 +35,21 @@ export function renderVerification(summary: Summary, system: string, colours: Co
     coverage.instances === 0
       ? "no role is rewritten, and no check failed"
       : "the rewritten system refined the original";
+  const matched = `${result} in ${runs(comparedRuns(coverage))}.`;
+  const failing = describeFailing(summary);
+  const recorded = total(
+    further.filter(({ name }) => isRecorded(name)),
+    (stage) => comparedRuns(stage.coverage),
+  );
   return [
-    `${colours.green(gradeOf(summary))} ${colours.bold(system)}: ${result} in ${runs(comparedRuns(coverage))}.`,
+    failing === undefined
+      ? `${colours.green(gradeOf(summary))} ${colours.bold(system)}: ${matched}`
+      : wrap(`${colours.red("not verified")} ${colours.bold(system)}: ${failing}. Apart from that, ${matched}`),
     ...renderCoverage(coverage),
-    ...further.map(renderFurther),
+    ...further.filter(({ name }) => !isRecorded(name)).map(renderFurther),
+    ...(recorded === 0 ? [] : [`  ${runs(recorded)} of the recorded workloads also matched the original`]),
     ...renderGaps(summary),
+    ...(failing === undefined ? [] : [wrap(`help: ${howToComplete(summary.workloads)}`)]),
   ].join("\n");
 }
 

@@ -4,7 +4,14 @@ import { describeDependencies } from "../../../decorators/markers.ts";
 import type { Dependency } from "../../../decorators/markerTypes.ts";
 import { peers, self } from "../../../decorators/references.ts";
 import type { Peers } from "../../../decorators/references.ts";
-import type { NamedSchema, Schema, ValuePath, WorkloadSpec } from "../../../decorators/schema.ts";
+import type {
+  Definitions,
+  NamedSchema,
+  RecordedMessage,
+  Schema,
+  ValuePath,
+  WorkloadSpec,
+} from "../../../decorators/schema.ts";
 import {
   type Choose,
   type ClientStyle,
@@ -21,6 +28,7 @@ import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
 import { generateValue, pick, UninhabitedError, type ValueSource } from "./generateValue.ts";
 import { nextBurst, sizesOf, type Burst } from "./bursts.ts";
 import { matchPattern, pickPattern } from "./matchPattern.ts";
+import { RecordedClient, valuesByProperty } from "./recordedClient.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";
 import { choicesOf, scalars } from "./scalars.ts";
 
@@ -90,12 +98,33 @@ export function generateDriver(
   const { roles, definitions } = spec.schema;
   const load = style === "load" && roles[name]?.isImplicit === true ? SERVICE_LOAD : LOAD;
   const targets = internal.flatMap((role) => targetsIn(role, name, spec));
+  const targetOf = ({ role, handler }: RecordedMessage): Target | undefined =>
+    targets.find((target) => roleOf(target.role).name === role && target.handler === handler);
+  const tests = style === "recorded" ? (spec.recorded ?? []) : [];
+  const [recorded, known] = [tests[0]?.messages.filter(targetOf) ?? [], valuesByProperty(tests)];
 
   class GeneratedClient extends (external as new () => object) {
     readonly rivenSelf = self();
     readonly rivenOwnRole = peers(() => external);
     readonly rivenPeers = new Map(internal.map((role) => [roleOf(role).name, peers(() => role)]));
     readonly rivenState: ClientState = { answered: 0, pending: [], received: [] };
+    readonly rivenRecorded = new RecordedClient(recorded, known);
+  }
+
+  /** Sends the next recorded message. Returns undefined if the client is to generate this operation. */
+  function replay(client: GeneratedClient, choose: Choose, permitted: readonly Target[]): Sent | undefined {
+    const { rivenSelf, rivenOwnRole, rivenPeers, rivenRecorded } = client;
+    const operation = rivenRecorded.next(choose, rivenSelf.id, rivenOwnRole.ids[0] === rivenSelf.id);
+    const target = operation && targetOf(operation.message);
+    if (operation === undefined || target === undefined || !permitted.includes(target)) return undefined;
+    const { message, exact, mutated, waits, onReply } = operation;
+    // The test's own messages satisfy the assumptions, and a mutation may not.
+    const candidates = target.dependencies.length > 0 ? [exact] : [mutated, exact];
+    const [accepted] = candidates.flatMap((payload) => acceptedBy(target, payload, definitions));
+    const nodes = [...(rivenPeers.get(message.role) ?? [])];
+    const receiver = nodes[message.node % nodes.length];
+    if (accepted === undefined || receiver === undefined) return undefined;
+    return { waits, reply: sendPayload(receiver, message.handler, accepted.payload)?.then(onReply) };
   }
 
   function request(
@@ -110,7 +139,11 @@ export function generateDriver(
     const profile = (state.profile ??=
       style === "load" || scheduler === undefined ? load : drawProfile(scheduler, spec, style));
     const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
-    const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
+    const allowed = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
+    const replayed = replay(this, choose, allowed);
+    if (replayed !== undefined) return outcomeOf(replayed, state, fresh);
+    // A generated message could contradict a recorded one.
+    const permitted = recorded.length === 0 ? allowed : allowed.filter(({ dependencies }) => dependencies.length === 0);
     if (permitted.length === 0) return undefined;
     const hasId = state.received.some(([, value]) => resemblesId(value));
     const isDue = ({ creates, opens }: Target): boolean =>
@@ -159,20 +192,14 @@ export function generateDriver(
       if (findMismatch(schema, payload, definitions) !== undefined) return undefined;
     }
     const reply = send(rivenPeers.get(roleOf(role).name), choose, handler, payload);
-    if (reply !== undefined) {
-      // A reply that is not a record has no property name under which a request would look for it.
-      const received = reply.then((value) => {
-        remember(state, isRecord(value) ? value : { value });
-        if (!opens || profile.follows !== true) return;
-        state.hasOpened = true;
-        remember(state, payload);
-      });
-      if (profile.waits) return received;
-      received.catch(() => undefined);
-    }
-    if (!profile.waits) return undefined;
-    if (state.pending.push(fresh) > MAX_PENDING) state.pending.shift();
-    return fresh;
+    // A reply that is not a record has no property name under which a request would look for it.
+    const received = reply?.then((value) => {
+      remember(state, isRecord(value) ? value : { value });
+      if (!opens || profile.follows !== true) return;
+      state.hasOpened = true;
+      remember(state, payload);
+    });
+    return outcomeOf({ waits: profile.waits, reply: received }, state, fresh);
   }
 
   /**
@@ -181,6 +208,7 @@ export function generateDriver(
    */
   function receive(this: GeneratedClient, payload: unknown): string | undefined {
     remember(this.rivenState, payload);
+    this.rivenRecorded.receive(payload);
     return this.rivenState.pending.pop();
   }
 
@@ -198,6 +226,37 @@ export function generateDriver(
   for (const [method, value] of [...methods, [ISSUE_OPERATION, targets.length > 0 ? request : undefined] as const])
     Object.defineProperty(GeneratedClient.prototype, method, { value, configurable: true });
   return GeneratedClient;
+}
+
+/** An operation that a client has begun. */
+interface Sent {
+  readonly waits: boolean;
+  readonly reply: Promise<unknown> | undefined;
+}
+
+/** Returns what completes an operation: its reply, its id, or nothing if the client does not wait. */
+function outcomeOf(
+  { waits, reply }: Sent,
+  { pending }: ClientState,
+  id: string,
+): string | Promise<unknown> | undefined {
+  if (waits && reply !== undefined) return reply;
+  reply?.catch(() => undefined);
+  if (!waits) return undefined;
+  if (pending.push(id) > MAX_PENDING) pending.shift();
+  return id;
+}
+
+/** Returns the declared part of a payload, unless input validation would reject it. */
+function acceptedBy(
+  { payload: schema, compared }: Target,
+  given: unknown,
+  definitions: Definitions,
+): readonly { readonly payload: unknown }[] {
+  if (schema === undefined) return [{ payload: undefined }];
+  const payload = withoutUndeclared(schema, given, definitions);
+  const hasNaN = compared.some((column) => findNaN(payload, column) !== undefined);
+  return hasNaN || createValidator(schema, definitions, "message")(payload) !== undefined ? [] : [{ payload }];
 }
 
 /** Adapts the values of each property to the patterns of the source and, in a long run, to its sizes. */

@@ -1,9 +1,10 @@
 /** Builds a runnable system from a protocol's classes alone, so that no command needs a `run.ts`. */
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeRole } from "../../../decorators/markers.ts";
-import type { NamedSchema, WorkloadSpec } from "../../../decorators/schema.ts";
+import type { NamedSchema, RecordedWorkload, WorkloadSpec } from "../../../decorators/schema.ts";
 import {
   type ClientStyle,
+  createValidator,
   defaultIds,
   externalClientsOf,
   type NodeClass,
@@ -13,9 +14,11 @@ import {
   system,
   type SystemDefinition,
 } from "../../../runtime/index.ts";
+import { decodeValue } from "../../../runtime/recording/index.ts";
 import { operationsOfLongRun } from "./bursts.ts";
 import { generateDriver } from "./generateDriver.ts";
 import { generateValue, UninhabitedError, type ValueSource } from "./generateValue.ts";
+import { operationsOfReplay } from "./recordedClient.ts";
 
 /** Enough for a write, a conflicting write and a read of the same key, from each client. */
 const OPERATIONS = 5;
@@ -34,9 +37,12 @@ export function generateSystem(
   declared?: SystemDefinition,
 ): SystemDefinition {
   const described = Object.entries(spec.schema.roles);
-  const roles =
+  const test = style === "recorded" ? spec.recorded?.[0] : undefined;
+  const roles = (
     declared?.roles ??
-    described.flatMap(([name, { external }]) => (external ? [] : [defaultInstances(name, spec, modules, style)]));
+    described.flatMap(([name, { external }]) => (external ? [] : [defaultInstances(name, spec, modules, style)]))
+  ).map((nodes) => (test === undefined ? nodes : withRecordedArguments(nodes, test, spec)));
+  const usual = style === "long" ? operationsOfLongRun(spec) : OPERATIONS;
   const internal = roles.map(({ role }) => role);
   const declaredClients = declared === undefined ? [] : externalClientsOf(declared);
   const clients = described
@@ -53,7 +59,7 @@ export function generateSystem(
     clients,
     schema: spec.schema,
     simulation: {
-      operations: style === "long" ? operationsOfLongRun(spec) : OPERATIONS,
+      operations: test === undefined ? usual : operationsOfReplay(test),
       faults: style !== "long" && (declared?.simulation?.faults ?? false),
     },
     generated: { spec, style },
@@ -70,6 +76,26 @@ export function findClass(name: string, modules: readonly object[]): RoleClass {
   const inherited = found ?? classes.find((value) => describeRole(value)?.name === name);
   if (inherited === undefined) throw new Error(`The role ${name} is not exported. Write "export" before its class.`);
   return inherited;
+}
+
+/** A test's messages may be valid only under its own arguments, such as a key. Those that are not plain data stay. */
+function withRecordedArguments(nodes: RoleInstances, test: RecordedWorkload, { schema }: WorkloadSpec): RoleInstances {
+  const { name } = roleOf(nodes.role);
+  const recorded = test.nodes.filter(({ role }) => role === name);
+  if (recorded.length === 0) return nodes;
+  const argumentsOf = (id: string, node: number): readonly unknown[] => {
+    const values = recorded[node % recorded.length]?.args.map(decodeValue) ?? [];
+    const given = nodes.configurations?.[id] ?? nodes.configuration ?? [];
+    const parameters = schema.roles[name]?.parameters ?? [];
+    const known = parameters.map(({ schema: type, optional, handle }, index) => {
+      const value = values[index];
+      if (handle !== undefined) return given[index];
+      if (optional === true && index >= values.length) return undefined;
+      return createValidator(type, schema.definitions, "open")(value) === undefined ? value : given[index];
+    });
+    return [...known, ...given.slice(parameters.length)];
+  };
+  return { ...nodes, configurations: Object.fromEntries(nodes.ids.map((id, node) => [id, argumentsOf(id, node)])) };
 }
 
 function defaultInstances(

@@ -4,7 +4,7 @@ import type { Choose } from "../../../runtime/index.ts";
 import { pick, type ValueSource } from "./generateValue.ts";
 
 /** Values at the edges of their types, and strings that convert to such values or name inherited properties. */
-const BOUNDARY_STRINGS = [
+export const BOUNDARY_STRINGS = [
   "",
   "0",
   "1",
@@ -19,7 +19,7 @@ const BOUNDARY_STRINGS = [
   "constructor",
   "a".repeat(300),
 ];
-const BOUNDARY_NUMBERS = [-1, 0.1, 0.2, 0.7, -0, Infinity, -Infinity, 2 ** 53, 1e300, 1000, NaN];
+export const BOUNDARY_NUMBERS = [-1, 0.1, 0.2, 0.7, -0, Infinity, -Infinity, 2 ** 53, 1e300, 1000, NaN];
 /** Composite keys collide only if their segments contain the separator. */
 const SEPARATORS = [" ", "/", ":", ""];
 

@@ -34,6 +34,11 @@ export interface Totals {
 /** Generated clients may provoke endless exchanges, so a run is cut off after this many steps. */
 export const MAX_STEPS = 6000;
 
+/** One client makes the calls of a recorded test undisturbed, so that every handler which completed there does here. */
+export function exactReplay({ name, system }: Workload, rewritten: VerifyOptions["rewritten"]): Stage {
+  return { name, options: { system, rewritten, clients: 1, faults: false, seeds: 1, maxSteps: MAX_STEPS } };
+}
+
 /** Verifies the stages in order, up to the first one that has a violation. */
 export function verifyStages(stages: readonly Stage[]): readonly VerifiedStage[] {
   const verified: VerifiedStage[] = [];

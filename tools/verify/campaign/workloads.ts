@@ -12,9 +12,18 @@ import { errorText } from "../../errorText.ts";
 import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
 import { findClass, generateSystem } from "../../simulator/workload/generateSystem.ts";
 
-/** `declared` has the clients of `run.ts`. The others have generated clients; see `ClientStyle`. */
-export const WORKLOADS = ["declared", "generated", "boundary", "long"] as const;
-export type WorkloadName = (typeof WORKLOADS)[number];
+const GENERATED = ["generated", "boundary", "long"] as const;
+
+/** `declared` has the clients of `run.ts`, and `recorded-1` those of the first recorded test. See also `ClientStyle`. */
+export type WorkloadName = "declared" | `recorded-${number}` | (typeof GENERATED)[number];
+
+export function isWorkloadName(name: string): name is WorkloadName {
+  return name === "declared" || isRecorded(name) || GENERATED.some((generated) => generated === name);
+}
+
+export function isRecorded(name: string): name is `recorded-${number}` {
+  return /^recorded-[1-9]\d*$/.test(name);
+}
 
 export interface Workload {
   readonly name: WorkloadName;
@@ -33,10 +42,13 @@ export function workloadsOf(
   modules: readonly object[],
   declared: SystemDefinition | undefined,
 ): readonly Workload[] {
-  return WORKLOADS.flatMap((name): readonly Workload[] => {
-    if (name !== "declared") return [{ name, system: generateWorkload(spec, modules, name, declared) }];
-    return declared?.clients === undefined ? [] : [{ name, system: { ...declared, schema: spec.schema } }];
-  });
+  const recorded = (spec.recorded ?? []).map((_, index) => `recorded-${index + 1}` as const);
+  const own = declared?.clients && ({ name: "declared", system: { ...declared, schema: spec.schema } } as const);
+  const others = [...GENERATED, ...recorded].map((name) => ({
+    name,
+    system: generateWorkload(spec, modules, name, declared),
+  }));
+  return own === undefined ? others : [own, ...others];
 }
 
 /**
@@ -50,13 +62,28 @@ export function workloadsOf(
 export function generateWorkload(
   spec: WorkloadSpec,
   modules: readonly object[],
-  name: Exclude<WorkloadName, "declared">,
+  name: Exclude<WorkloadName, "declared"> | "recorded",
   declared?: SystemDefinition,
 ): SystemDefinition {
-  const system = generateSystem(spec, modules, name, declared);
-  if (name !== "boundary" || declared !== undefined || findStartFailure(system, undefined) === undefined) return system;
-  // A constructor rejected the boundary arguments, so use its defaults.
-  return generateSystem(spec, modules, name, generateSystem(spec, modules, "generated"));
+  const system = generateNamed(spec, modules, name, declared);
+  const mayUseOthers = name === "boundary" || (spec.recorded !== undefined && !isRecorded(name));
+  if (!mayUseOthers || declared !== undefined || findStartFailure(system, undefined) === undefined) return system;
+  // A constructor has rejected the generated arguments, so use those of a test, or else its defaults.
+  const other = generateNamed(spec, modules, spec.recorded === undefined ? "generated" : "recorded-1", undefined);
+  return generateNamed(spec, modules, name, other);
+}
+
+/** A recorded workload replays the first test of its specification. The others get none, which a saved test would embed. */
+function generateNamed(
+  { recorded = [], ...spec }: WorkloadSpec,
+  modules: readonly object[],
+  name: Exclude<WorkloadName, "declared"> | "recorded",
+  declared: SystemDefinition | undefined,
+): SystemDefinition {
+  if (name !== "recorded" && !isRecorded(name)) return generateSystem(spec, modules, name, declared);
+  const index = Number(name.split("-")[1] ?? 1) - 1;
+  const rotated = [...recorded.slice(index), ...recorded.slice(0, index)];
+  return generateSystem({ ...spec, recorded: rotated }, modules, "recorded", declared);
 }
 
 /** Returns the system of a workload with the classes, and the `run.ts`, of another copy of the modules. */
@@ -67,12 +94,12 @@ export function reloadWorkload(
   declared: SystemDefinition | undefined,
 ): SystemDefinition {
   if (name === "declared") return { ...(declared ?? system), schema: spec.schema };
-  if (declared !== undefined) return generateSystem(spec, modules, name, declared);
+  if (declared !== undefined) return generateNamed(spec, modules, name, declared);
   const roles = system.roles.map((nodes) => ({
     ...nodes,
     role: findClass(roleOf(nodes.role).name, modules) as NodeClass,
   }));
-  return generateSystem(spec, modules, name, { ...system, roles });
+  return generateNamed(spec, modules, name, { ...system, roles });
 }
 
 /** Constructs every node of a system, and returns the message of the error that this throws, if any. */

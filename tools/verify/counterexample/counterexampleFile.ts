@@ -2,11 +2,16 @@
 import { errorText } from "../../errorText.ts";
 import type { Choices, FaultOptions } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
-import { WORKLOADS, type WorkloadName } from "../campaign/workloads.ts";
+import { isWorkloadName, type WorkloadName } from "../campaign/workloads.ts";
 import type { Counterexample } from "./counterexample.ts";
-import { asBoolean, asObject, asString, listOf, oneOf, recordOf, wholeNumber } from "./parsers.ts";
+import { asBoolean, asObject, asString, expecting, listOf, oneOf, recordOf, wholeNumber } from "./parsers.ts";
 import type { RunSetup } from "./recordedRun.ts";
 import { VIOLATION_KINDS } from "../verdict.ts";
+
+const asWorkloadName = expecting<WorkloadName>(
+  "the name of a workload",
+  (name) => typeof name === "string" && isWorkloadName(name),
+);
 
 export interface CounterexampleFile extends Counterexample {
   /** The protocol's folder, relative to the file, with forward slashes. */
@@ -44,7 +49,7 @@ export function parseCounterexampleFile(text: string): CounterexampleFile {
     throw new Error(`it has version ${String(file["version"])}, and this Riven reads version ${String(VERSION)}.`);
   return {
     protocol: asString(file["protocol"], "protocol"),
-    workload: oneOf(WORKLOADS)(file["workload"] ?? "declared", "workload"),
+    workload: asWorkloadName(file["workload"] ?? "declared", "workload"),
     setup: asSetup(file["setup"], "setup"),
     choices: asChoices(file["choices"], "choices"),
     problem: asProblem(file["verdict"], "verdict"),

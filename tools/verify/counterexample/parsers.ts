@@ -11,7 +11,7 @@ export const asObject = expecting<Record<string, unknown>>(
   (value) => typeof value === "object" && value !== null && !Array.isArray(value),
 );
 
-function expecting<T>(expected: string, holds: (value: unknown) => boolean): Parser<T> {
+export function expecting<T>(expected: string, holds: (value: unknown) => boolean): Parser<T> {
   return (value, path) => {
     if (!holds(value)) throw new Error(`${path} is not ${expected}.`);
     return value as T;

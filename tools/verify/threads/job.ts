@@ -1,5 +1,10 @@
 /** What a build exchanges with the process that tests a plain service on threads. */
-import type { ServiceRecording } from "../../../runtime/recording/index.ts";
+import type { RecordedCall, RecordedInstance } from "../../../runtime/recording/index.ts";
+
+/** The life of one instance. */
+export interface ServiceRecording extends Omit<RecordedInstance, "role"> {
+  readonly calls: readonly Pick<RecordedCall, "method" | "args" | "ids">[];
+}
 
 export interface ThreadTestJob {
   readonly name: string;

@@ -3,8 +3,8 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { PlainParameter, PlainService } from "../../../decorators/plainService.ts";
-import { idsIn, printQuestion } from "../../../runtime/recording/index.ts";
-import { decodeValue, type Call, type Scenario } from "./scenarios.ts";
+import { decodeValue, idsIn, printQuestion } from "../../../runtime/recording/index.ts";
+import type { Call, Scenario } from "./scenarios.ts";
 
 export interface Started {
   readonly methods: { readonly [method: string]: (...args: readonly unknown[]) => Promise<unknown> };
@@ -129,7 +129,8 @@ function withStandIns(
   const answer = (method: string, given: readonly unknown[]): unknown => {
     const known = answers.filter((recorded) => recorded.method === method);
     const question = printQuestion(given);
-    return decodeValue((known.find((recorded) => recorded.question === question) ?? known[0])?.value ?? null);
+    const found = known.find((recorded) => recorded.question === question) ?? known[0];
+    return found && decodeValue(found.value);
   };
   return args.map((value, index) => {
     const handle = parameters[index]?.handle;

@@ -1,10 +1,10 @@
 /** Makes the sequences of calls with which a plain service is tested. Each runs on a new instance. */
-import { deserialize } from "node:v8";
 import type { KeyTerm, PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
 import { type Choose, evaluateKey, partitionOf } from "../../../runtime/index.ts";
-import type { HandleAnswer, ServiceRecording } from "../../../runtime/recording/index.ts";
+import { decodeValue, type HandleAnswer } from "../../../runtime/recording/index.ts";
 import { streamsOf } from "../../simulator/schedulers/streams.ts";
 import { generateValue, UninhabitedError, type ValueSource } from "../../simulator/workload/generateValue.ts";
+import type { ServiceRecording } from "./job.ts";
 
 export interface Call {
   readonly method: string;
@@ -21,10 +21,6 @@ export interface Scenario {
   readonly answers: readonly HandleAnswer[];
 }
 
-export function decodeValue(text: string | null): unknown {
-  return text === null ? undefined : deserialize(Buffer.from(text, "base64"));
-}
-
 /** Returns the thread, of two, that owns a key. */
 function ownerOf(key: string | number): number {
   return partitionOf(String(key), 2);
@@ -35,8 +31,7 @@ export function recordedScenario(recording: ServiceRecording, service: PlainServ
   const decode = (args: ServiceRecording["args"]): readonly unknown[] => args.map(decodeValue);
   const secondKeys = new Map<unknown, unknown>();
   const calls = recording.calls.flatMap(({ method, args, ids }): readonly Call[] => {
-    // The class may have changed since the recording.
-    const described = Object.hasOwn(service.methods, method) ? service.methods[method] : undefined;
+    const described = service.methods[method];
     if (described === undefined) return [];
     const call = { method, args: decode(args), ids };
     // The repetition draws ids of its own.

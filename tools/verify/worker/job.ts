@@ -41,6 +41,8 @@ export interface FoundCounterexample {
   readonly workload: WorkloadName;
   readonly seed: number;
   readonly faults: boolean;
+  /** Absent if the system's own number was used. */
+  readonly clients?: number | undefined;
   readonly headline: Headline;
   readonly problem: Problem;
   /** The `Role.handler` of each activation that the explanation names. */

@@ -1,7 +1,7 @@
 /** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import { abbreviate } from "../abbreviate.ts";
-import { type Stage, totalsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
+import { exactReplay, type Stage, totalsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
 import {
   explainCounterexample,
   shrinkIfRepeatable,
@@ -12,7 +12,7 @@ import type { Diagram, Panel } from "../counterexample/diagram/diagram.ts";
 import { excerptOf } from "../counterexample/diagram/excerpt.ts";
 import { describeKind } from "../counterexample/observation/headline.ts";
 import type { Violation } from "../verdict.ts";
-import { findStartFailure, type Workload } from "../campaign/workloads.ts";
+import { findStartFailure, isRecorded, type Workload, type WorkloadName } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
 
 /** The budget is shared in these proportions. Faults make runs long, and few wrong rewrites need them. */
@@ -22,6 +22,8 @@ const SHARES = {
   boundary: { healthy: 3, faulty: 0 },
   long: { healthy: 2, faulty: 0 },
 } as const;
+/** The recorded workloads share a second budget, so a recording takes no run from the others. */
+const RECORDED_SHARES = { healthy: 0.8, faulty: 0.2 } as const;
 /** A smaller budget has no room for a long run. */
 const LONG_BUDGET = 5000;
 
@@ -44,7 +46,15 @@ export function verifyWithinBudget(
   const stages: Stage[] = [];
   const skipped: string[] = [];
   const affordable = workloads.filter(({ name }) => name !== "long" || budget >= LONG_BUDGET);
-  const total = affordable.reduce((sum, { name }) => sum + SHARES[name].healthy + SHARES[name].faulty, 0);
+  const total = affordable.reduce(
+    (sum, { name }) => sum + (isRecorded(name) ? 0 : SHARES[name].healthy + SHARES[name].faulty),
+    0,
+  );
+  const tests = affordable.filter(({ name }) => isRecorded(name)).length;
+  const shareOf = (name: WorkloadName, faults: boolean): number => {
+    const kind = faults ? "faulty" : "healthy";
+    return isRecorded(name) ? RECORDED_SHARES[kind] / tests : SHARES[name][kind] / total;
+  };
   for (const { name, system } of affordable) {
     const inOriginal = findStartFailure(system, undefined);
     if (inOriginal !== undefined) {
@@ -53,10 +63,11 @@ export function verifyWithinBudget(
     }
     const brokenOutput = findStartFailure(system, rewritten);
     if (brokenOutput !== undefined) return { ...totalsOf([], workloads), skipped, brokenOutput };
+    if (isRecorded(name)) stages.push(exactReplay({ name, system }, rewritten));
     for (const faults of [false, true]) {
       // The author's invariants may presuppose a run without faults, so run.ts decides for its own clients.
       if (faults && name === "declared" && system.simulation?.faults !== true) continue;
-      const share = SHARES[name][faults ? "faulty" : "healthy"] / total;
+      const share = shareOf(name, faults);
       const options = {
         system,
         rewritten,
@@ -85,7 +96,7 @@ function explain(
   violation: Violation,
   counterexample: Counterexample | undefined,
 ): FoundCounterexample {
-  const found = { workload: name, seed: violation.seed, faults: options.faults === true };
+  const found = { workload: name, seed: violation.seed, faults: options.faults === true, clients: options.clients };
   const explained = counterexample && explainCounterexample(options, counterexample);
   if (explained === undefined)
     return {

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { serialize } from "node:v8";
 import type { PlainMethod, PlainService } from "../../../../decorators/plainService.ts";
 import { partitionOf } from "../../../../runtime/index.ts";
-import type { ServiceRecording } from "../../../../runtime/recording/index.ts";
+import { encodeValue } from "../../../../runtime/recording/index.ts";
 import { compareThreads } from "../../../../tools/verify/threads/compareThreads.ts";
+import type { ServiceRecording } from "../../../../tools/verify/threads/job.ts";
 
 type Methods = { readonly [method: string]: (key: string) => unknown };
 
@@ -61,11 +61,10 @@ function compare(
 function recordingOf(
   ...calls: readonly (readonly [method: string, args: unknown[], ids?: string[]])[]
 ): ServiceRecording {
-  const encode = (value: unknown): string => serialize(value).toString("base64");
   return {
     args: [],
     answers: [],
-    calls: calls.map(([method, args, ids = []]) => ({ method, args: args.map(encode), ids })),
+    calls: calls.map(([method, args, ids = []]) => ({ method, args: args.map(encodeValue), ids })),
   };
 }
 

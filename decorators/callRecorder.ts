@@ -2,8 +2,12 @@
 
 type Constructor = new (...args: unknown[]) => object;
 
-/** Returns the class that replaces one whose calls are recorded. */
-export type CallRecorder = (target: Constructor, name: string) => Constructor | undefined;
+export interface CallRecorder {
+  /** Returns the class that replaces one whose calls are recorded. */
+  recordClass(target: Constructor, name: string): Constructor | undefined;
+  /** Wraps the application's methods of a service that runs as components, in place. */
+  recordService(methods: object, name: string, args: readonly unknown[]): void;
+}
 
 /** A property of `process`, which Jest's sandbox copies, unlike the globals. */
 export const CALL_RECORDER = Symbol.for("riven.callRecorder");

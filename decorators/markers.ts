@@ -59,7 +59,7 @@ export function markRole(
 ): ClassMarker {
   return (target, context) => {
     const description = { name: context?.name ?? declaredName(target), ...kind };
-    const recorded = callRecorder()?.(target as never, description.name);
+    const recorded = callRecorder()?.recordClass(target as never, description.name);
     marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
     // A standard decorator runs before the static fields are defined, and a legacy one afterwards.
     if (context === undefined) recordMembers(target);

@@ -18,6 +18,10 @@ export async function compileBundle(bundle: string, lowersAsync = false): Promis
   const { outputFiles, metafile } = await build({
     stdin: { contents: readFileSync(bundle, "utf8") },
     format: "cjs",
+    // The bundle declares its own `require`. Beside a direct `eval`, esbuild renames that only while it is bundling.
+    bundle: true,
+    external: ["*"],
+    treeShaking: false,
     platform: "neutral",
     define: { "import.meta.url": JSON.stringify(pathToFileURL(bundle).href) },
     ...(lowersAsync && { supported: { "async-await": false, "async-generator": false, "for-await": false } }),

@@ -7,8 +7,9 @@ import { lookUp } from "../model/lookUp.ts";
 import type { Exact } from "../model/exact.ts";
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
 import { inferFootprint, stateFields, writeOf } from "../analysis/footprints/inferFootprints.ts";
-import { findRoutingProblem, toKeySegment } from "../analysis/keys/keyTerms.ts";
+import { findRoutingProblem, routableKeys, toKeySegment } from "../analysis/keys/keyTerms.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
+import { sameTerm, termsWithin } from "../model/term.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, movedEffects, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import { forceBorrowing } from "../rules/partitioning/borrowing.ts";
@@ -110,11 +111,22 @@ export function forcePartitioning(step: PartitioningStep): Partitioning {
   return broadcasting?.outcome ?? forceBorrowing(step) ?? forceReplication(step) ?? partitionAsRequested(step);
 }
 
+/** A service names no key. With all of its calls in the first partition, it would behave like the original. */
+function likeliestKey(role: Role, handler: Handler): RoutingKey {
+  const accessed = inferFootprint(role, handler).accesses.flatMap(({ cell }) =>
+    cell.keys.flatMap((key) => termsWithin(key)),
+  );
+  const columns = routableKeys(handler);
+  const key = columns.find((column) => accessed.some((term) => sameTerm(term, column))) ?? columns[0];
+  return key === undefined ? [] : [toKeySegment(key)];
+}
+
 function partitionAsRequested(step: PartitioningStep): Partitioning {
   const keyOf = (name: string, handlerName: string): RoutingKey => {
     // A stateful forward also has the columns that it carries.
     const handler = findHandler(step.role, name) ?? findHandler(step.original, handlerName);
-    if (handler === undefined || step.by === undefined) return [];
+    if (handler === undefined) return [];
+    if (step.by === undefined) return step.original.isService === true ? likeliestKey(step.role, handler) : [];
     const requested =
       step.by.kind === "everywhere"
         ? step.by.key

@@ -56,16 +56,17 @@ const tests: Test[] = [];
 const instances = new WeakMap<object, Instance>();
 
 /** Adds an instance to the current test, or begins the next one. */
-function addInstance(): Instance | undefined {
+function addInstance(role: string, args: readonly unknown[]): Instance | undefined {
   if (tests.at(-1)?.calls !== 0) {
     if (tests.length === MOST_TESTS) return undefined;
     tests.push({ id: `${THREAD} ${String(tests.length)}`, instances: 0, calls: 0, callsByMethod: new Map() });
   }
   const test = tests.at(-1) as Test;
+  recorder?.write({ kind: "constructed", test: test.id, role, args: args.map(encodeValue) });
   return { test, index: test.instances++, answers: 0, observers: new WeakMap(), isRunning: false };
 }
 
-const record: CallRecorder = (target, role) => {
+const recordClass: CallRecorder["recordClass"] = (target, role) => {
   const signatures = signaturesByRole.get(role);
   if (signatures === undefined) return undefined;
   // A host calls a durable role on a view of the object. Such calls count for the first node of the latest system.
@@ -75,10 +76,9 @@ const record: CallRecorder = (target, role) => {
     wrap(target.prototype as Record<string, unknown>, method, parameters, instanceOf);
   const recorded = new Proxy(target, {
     construct(_, args, newTarget) {
-      const instance = addInstance();
+      const instance = addInstance(role, args);
       if (first?.test !== instance?.test) first = instance;
       if (instance === undefined) return Reflect.construct(target, args, newTarget) as object;
-      recorder?.write({ kind: "constructed", test: instance.test.id, role, args: args.map(encodeValue) });
       const object = Reflect.construct(target, observing(args, signatures.parameters, instance), newTarget) as object;
       instances.set(object, instance);
       return object;
@@ -86,6 +86,13 @@ const record: CallRecorder = (target, role) => {
   });
   Object.defineProperty(target.prototype, "constructor", { value: recorded });
   return recorded;
+};
+
+const recordService: CallRecorder["recordService"] = (methods, role, args) => {
+  const signatures = signaturesByRole.get(role);
+  const instance = signatures && addInstance(role, args);
+  for (const [method, parameters] of Object.entries(signatures?.methods ?? {}))
+    wrap(methods as Record<string, unknown>, method, parameters, () => instance);
 };
 
 function wrap(
@@ -165,4 +172,4 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as { then?: unknown } | undefined)?.then === "function";
 }
 
-Reflect.set(process, CALL_RECORDER, record);
+Reflect.set(process, CALL_RECORDER, { recordClass, recordService } satisfies CallRecorder);

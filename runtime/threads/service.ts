@@ -1,4 +1,5 @@
 /** Starts a class that has `@Service` on worker threads. */
+import { callRecorder } from "../../decorators/callRecorder.ts";
 import { describeDurable } from "../../decorators/markers.ts";
 import { MAIN } from "../system/defaultRouting.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
@@ -38,6 +39,7 @@ export async function startService<R extends object>(
     const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
     log(describeLayout(name, rewritten, partitions, threads), "info");
     const methods = methodsOf(role, embedded.connect(APPLICATION), Infinity, adapt);
+    if (isHosted) callRecorder()?.recordService(methods, name, options.args ?? []);
     const lifetime = { stop: () => embedded.stop({ drain: true }), stopped: embedded.stopped };
     return createHandle<R>(methods, lifetime, emitter);
   } finally {

@@ -7,7 +7,13 @@ export { laggingScheduler } from "./schedulers/laggingScheduler.ts";
 export { randomScheduler } from "./schedulers/randomScheduler.ts";
 export { recordChoices, replayScheduler } from "./schedulers/replayScheduler.ts";
 export { streamsOf } from "./schedulers/streams.ts";
-export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
+export {
+  HostCallError,
+  notingPackageDraws,
+  refusingPackageDraws,
+  withHostTraps,
+  withoutHostCalls,
+} from "./host/hostCalls.ts";
 export { isRunaway, monitorActivations, withWatchdog } from "./host/watchdog.ts";
 export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
 export { NO_CHANNELS, NO_COORDINATION, NO_FAULTS, type DurableFields, type Step } from "./trace/run.ts";

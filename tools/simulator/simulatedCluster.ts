@@ -338,7 +338,11 @@ export class SimulatedCluster<Owner> {
       new ComponentHost({
         parts: observedParts(isExternal ? undefined : this.#recorder.observerFor(instance)),
         inputs: this.#inputs,
-        onCrash: ({ message }) => this.crashes.push(message),
+        onCrash: ({ message, cause }) => {
+          // State that cannot be undone stops its instance after a runaway. Only the replay can tell if that is a fault.
+          if (isRunaway(cause)) this.#failure = { error: cause, isRolledBack: true };
+          else this.crashes.push(message);
+        },
         deployment: simulatePort(inOwnProcess(this.#deployment, instance), instance),
         instance,
         storage: () => storage,

@@ -114,6 +114,17 @@ it("accepts an entry with private fields, a WeakMap, random ids, the clock and t
   ]);
 });
 
+itNightly("copies a package with a direct `eval`", () => {
+  const top = `const names = new (eval("Map"))(); eval("require")("node:path");`;
+  const { report } = verify(packageWith(top, numbering("names"), "commonjs"));
+  expect(report?.counterexample?.workload).toBe("generated");
+});
+
+itNightly("only warns of an input on which the original's entry hangs too", () => {
+  const { diagnostics } = verify(packageWith("", 'add(name) { while (name === ""); return name; }'));
+  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN434"]);
+});
+
 describe("an entry with a listener", () => {
   const LISTEN = "entry.book.listen((name) => { for (const reader of this.readers) reader.changed({ name }); });";
 

@@ -29,7 +29,7 @@ import { describeVerification } from "./describeVerification.ts";
 const PRELOAD = "runtime/recording/recordCalls";
 
 const NOTHING_RECORDED =
-  "has made no call that a client could make on a plain class. Construct the class with new or testRole, or " +
+  "has made no call that a client could make on a plain class. Construct the class with new, testRole or service, or " +
   "start the system without its rewrite";
 
 export function testPlainServices(compiled: CompileResult, { io, colours, progress }: Context): Outcome {

@@ -37,7 +37,7 @@ export class HostCallError extends Error {
 
 /** Names the package that has called a trap, from the first frame of a stack that lies outside this module. */
 function callingPackage(stack = ""): string | undefined {
-  const frame = stack.split("\n").find((line) => /:\d+:\d+\)?$/.test(line) && !/[\\/]hostCalls\.[jt]s:/.test(line));
+  const frame = stack.split("\n").find((line) => /:\d+:\d+\)?$/.test(line) && !/[\\/]hostCalls\.c?[jt]s:/.test(line));
   return /.*node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(frame ?? "")?.[1];
 }
 
@@ -113,6 +113,46 @@ export function withHostCalls<T>(work: () => T): T {
   });
 }
 
+/**
+ * A package may draw a value on which no result depends, such as the id of a temporary object. It gets a real one, which
+ * differs in the replay, so the verifier notices if a result does depend on it.
+ */
+const packageDraws = { areAdmitted: true, count: 0 };
+
+function admitsDraw(): boolean {
+  const caller = packageDraws.areAdmitted ? callingPackage(new Error().stack) : undefined;
+  // The frames of the author's bundled modules name Riven, which evaluates them.
+  if (caller === undefined || caller === "riven") return false;
+  packageDraws.count++;
+  return true;
+}
+
+/**
+ * Runs `work`, and says whether a package has drawn a random value in one of its simulations.
+ *
+ * @example
+ * const { result, hasDrawn } = notingPackageDraws(() => simulate(options));
+ */
+export function notingPackageDraws<T>(work: () => T): { readonly result: T; readonly hasDrawn: boolean } {
+  const before = packageDraws.count;
+  return { result: work(), hasDrawn: packageDraws.count > before };
+}
+
+/**
+ * Runs `work`, in whose simulations a package's draw is a host call like any other.
+ *
+ * @example
+ * expect(() => refusingPackageDraws(() => simulate(options))).toThrow(HostCallError);
+ */
+export function refusingPackageDraws<T>(work: () => T): T {
+  packageDraws.areAdmitted = false;
+  try {
+    return work();
+  } finally {
+    packageDraws.areAdmitted = true;
+  }
+}
+
 interface Trap {
   readonly holder: object;
   readonly name: string;
@@ -142,9 +182,9 @@ const trapCache = new WeakMap<object, PropertyDescriptor>();
 
 function createTraps(): readonly Trap[] {
   functions ??= hostFunctions();
-  const traps = functions.map(({ holder, name, call }) => {
+  const traps = functions.map(({ holder, name, call, isDraw }) => {
     const original = Reflect.get(holder, name) as HostCode;
-    const descriptor = trapCache.get(original) ?? constant(trapFunction(original, call));
+    const descriptor = trapCache.get(original) ?? constant(trapFunction(original, call, isDraw === true));
     trapCache.set(original, descriptor);
     return { holder, name, descriptor };
   });
@@ -212,10 +252,14 @@ function constant(value: unknown): PropertyDescriptor {
   return { value, configurable: true, writable: true };
 }
 
-function trapFunction(original: HostCode, call: string): HostCode {
+function trapFunction(original: HostCode, call: string, isDraw: boolean): HostCode {
   return new Proxy(original, {
-    apply: (target, self, args: unknown[]): unknown =>
-      refuse === undefined ? Reflect.apply(target, self, args) : refuse(call),
+    apply(target, self, args: unknown[]): unknown {
+      if (refuse === undefined) return Reflect.apply(target, self, args);
+      const isSynchronous = args.every((value) => typeof value !== "function");
+      if (!isDraw || !isSynchronous || !admitsDraw()) return refuse(call);
+      return withHostCalls(() => Reflect.apply(target, self, args));
+    },
     construct: (target, args: unknown[], newTarget): object =>
       refuse === undefined ? (Reflect.construct(target, args, newTarget) as object) : refuse(call),
   });

@@ -13,6 +13,8 @@ export interface HostFunction {
   readonly name: string;
   /** Its name in error messages, such as `Date.now()`. */
   readonly call: string;
+  /** It only returns random values, or passes them to a callback. */
+  readonly isDraw?: true;
 }
 
 /**
@@ -52,11 +54,14 @@ const RANDOM = [
 ];
 
 function randomness(): HostFunction[] {
-  return [
+  const draws = [
     ...named(Math, "Math.", ["random"]),
     ...named(globalThis.crypto, "crypto.", ["getRandomValues", "randomUUID"]),
-    ...named(globalThis.crypto.subtle, "crypto.subtle.", ["generateKey"]),
     ...named(builtin("crypto"), "crypto.", RANDOM),
+  ];
+  return [
+    ...draws.map((draw) => ({ ...draw, isDraw: true }) as const),
+    ...named(globalThis.crypto.subtle, "crypto.subtle.", ["generateKey"]),
   ];
 }
 

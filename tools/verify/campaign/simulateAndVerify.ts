@@ -5,6 +5,8 @@ import {
   codeOf,
   HostCallError,
   isRunaway,
+  notingPackageDraws,
+  refusingPackageDraws,
   simulate,
   withHostTraps,
   withWatchdog,
@@ -33,6 +35,20 @@ export interface RunOutcome {
 
 /** @param plan Creates the run's options with a fresh scheduler. It is called again if the watchdog repeats the run. */
 export function simulateAndVerify(plan: () => SimulationOptions, original: Deployment): RunOutcome {
+  const attempt = (): RunOutcome => attemptRun(plan, original);
+  const { result: first, hasDrawn } = notingPackageDraws(attempt);
+  if (!hasDrawn || first.problem === undefined || repeats(first, attempt)) return first;
+  // A result depends on what a package has drawn. The refusal names that call.
+  return refusingPackageDraws(attempt);
+}
+
+function repeats(first: RunOutcome, attempt: () => RunOutcome): boolean {
+  const isSame = ({ run, problem }: RunOutcome): boolean =>
+    run?.hash === first.run?.hash && problem?.summary === first.problem?.summary;
+  return isSame(attempt()) && isSame(attempt());
+}
+
+function attemptRun(plan: () => SimulationOptions, original: Deployment): RunOutcome {
   try {
     const isLong = original.system.generated?.style === "long";
     return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), original), original, isLong));
@@ -62,9 +78,7 @@ export function verifyRepeatably(plan: () => SimulationOptions, original: Deploy
   let summary = "Two loads behave differently, as they do after drawing a random value or reading the clock.";
   try {
     const first = attempt();
-    const isSame = ({ run, problem }: RunOutcome): boolean =>
-      run?.hash === first.run?.hash && problem?.summary === first.problem?.summary;
-    if (first.problem === undefined || (isSame(attempt()) && isSame(attempt()))) return first;
+    if (first.problem === undefined || repeats(first, attempt)) return first;
   } catch (error) {
     summary = errorText(error);
   }
@@ -90,6 +104,9 @@ function compare(run: SimulatedRun, original: Deployment): RunOutcome {
     const summary = describeActivation(run, unbounded, undefined, Infinity);
     return { run, problem: undefined, caveat: { kind: "runaway", handler, summary }, ranAway: true };
   }
+  // A runaway may stop its instance, after which the run says nothing unless the original has ended that activation.
+  if (ranAway && problem !== undefined && !replayed.some(([activation]) => activation === inRewritten))
+    return { run: undefined, problem: undefined, ranAway };
   if (isGenerated && problem?.kind === "assumption") {
     const caveat = { kind: "assumption", handler: problem.handler ?? "", summary: problem.summary } as const;
     return { run, problem: undefined, caveat, ranAway };

@@ -76,7 +76,7 @@ export function verifyWithinBudget(
         seeds: Infinity,
         budget: budget * share,
         milliseconds: MILLISECONDS * share,
-        ...(fatal.length > 0 && { maxRunaways: 1 }),
+        ...((fatal.length > 0 || isRecorded(name)) && { maxRunaways: 1 }),
       };
       if (share > 0) stages.push({ name, options });
     }

@@ -2,9 +2,10 @@
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
+import { effectsIn, findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { overlap } from "../model/span.ts";
+import { cellsRead } from "../model/term.ts";
 import { withTakenState } from "../rules/decoupling/refusals/takenState.ts";
 import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment } from "../rules/rule.ts";
 import { decideStep, type DecidedStep } from "./decideStep.ts";
@@ -55,7 +56,7 @@ export function decoupleComponent(
   const divided = candidates
     .filter((step) => request.into !== undefined && step.handlers.length === 0 && movesState(step))
     .map((step) => ({ ...step, dividesByKey: true }));
-  const { chosen = choose(likely), narrowest } = firstProved([...candidates, ...divided], choose);
+  const { chosen = closest(likely, candidates, choose), narrowest } = firstProved([...candidates, ...divided], choose);
   const { step, decided } = chosen;
   if (decided.diagnostics.length > 0) {
     const slices = force ? forceStep(step) : [];
@@ -91,9 +92,14 @@ function movedTwice(
     if (owner === undefined) return [];
     const message = `the plan moves a send of \`${handler}\` that already moves to \`${owner.name}\``;
     const span = request ?? findHandler(role, handler)?.nameSpan ?? role.nameSpan;
+    const sent = effectsIn(findHandler(role, handler)).filter(({ id }) => effects.includes(id));
+    const guards = sent.flatMap(({ guard }) => guard.flatMap(({ term }) => cellsRead(term)));
+    const reads = sent.flatMap((effect) => effect.reads);
+    const read = reads.find(({ cell }) => guards.includes(cell)) ?? reads[0];
+    const cause = read && { what: `the send depends on \`${read.cell.field}\`, which this reads`, span: read.span };
     return [
       createDiagnostic("RVN450", message, span, {
-        label: "moved again here",
+        path: [...(cause ? [cause] : []), { what: "moved again here", span }],
         scenario: ["a send moves with the state that guards it or supplies its payload."],
         help: "remove the send from `moves`.",
       }),
@@ -166,6 +172,21 @@ function firstProved(
     if (choice.step.handlers.length < first.step.handlers.length) narrowest = choice;
   }
   return { chosen: first, narrowest: narrowest?.placed };
+}
+
+/** Selects the refusal to show. A handler that the plan does not name may bring refusals along that a relay would avoid. */
+function closest(
+  likely: DecouplingStep,
+  candidates: readonly DecouplingStep[],
+  choose: (candidate: DecouplingStep) => Choice,
+): Choice {
+  const narrower = candidates.filter(({ handlers }) => handlers.length < likely.handlers.length);
+  return narrower
+    .map(choose)
+    .reduce(
+      (best, next) => (next.decided.diagnostics.length < best.decided.diagnostics.length ? next : best),
+      choose(likely),
+    );
 }
 
 function decideCandidate(

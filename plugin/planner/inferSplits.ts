@@ -41,11 +41,7 @@ export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit
       step.hold === undefined &&
       step.fragments.some(({ effects }) => effects.length === 0),
   );
-  const likely =
-    sequenced ??
-    all.find((step) => step.returned.length === 0) ??
-    (move.fields.length > 0 ? all[0] : undefined) ??
-    plain;
+  const likely = sequenced ?? all.find((step) => step.returned.length === 0) ?? all[0] ?? plain;
   return { all: all.length === 0 ? [plain] : all, likely };
 }
 

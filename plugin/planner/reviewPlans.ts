@@ -12,6 +12,7 @@ import { advisePlanEdits, notEnough } from "./advisePlanEdits.ts";
 import type { applyPlans } from "./applyPlans.ts";
 import { withCallSite } from "./callSites.ts";
 import { describePrice, printBorrows, tryLoans } from "./findLoans.ts";
+import { withEarlierCause } from "./earlierCauses.ts";
 import { withFurtherRefusals } from "./furtherRefusals.ts";
 import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
 import { reviewCollectors } from "./reviewCollectors.ts";
@@ -30,7 +31,7 @@ export function reviewPlans(
   const causes = withFurtherRefusals(
     protocol,
     plans,
-    first.map((cause) => withCallSite(protocol, cause)),
+    first.map((cause) => withCallSite(protocol, withEarlierCause(protocol, cause))),
   );
   const reviewed = causes
     .map((cause) => withLegalKeys(protocol, plans, cause))

@@ -52,7 +52,9 @@ export function findFlowThrough(
  */
 export function pathOf({ read, effect, condition, steps }: Flow, last: string): Provenance {
   const field = `\`${read.cell.field}\``;
-  const isApart = !contains(condition?.span ?? effect.span, read.span);
+  // The span of a loop's condition may cover its body too.
+  const { span } = condition ?? effect;
+  const isApart = !contains(span, read.span) || (condition !== undefined && read.span.line !== span.line);
   return [
     ...(isApart ? [{ what: `this reads ${field}`, span: read.span }] : []),
     ...steps,

@@ -283,6 +283,7 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
     const isAliased = summarised !== undefined && construct !== undefined && hasKind(construct.why, "aliased");
     return isAliased ? { kind: "inexact", construct } : blocker;
   }
+  if (blocker.kind === "assigns") return blockerWithin(context, sequence, blocker.name) ?? blocker;
   if (blocker.kind !== "owned-name") return blocker;
   const isOuter = sequence[at]?.uses.some(({ name }) => name === blocker.name) === true;
   const first = isOuter ? sequence.findIndex((statement) => namesDeclaredAt(statement).includes(blocker.name)) : at;
@@ -293,6 +294,17 @@ function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker:
   if (isInUse) return { ...together, boundName: blocker.name };
   const cause = blockerOf(context, sequence, first, false);
   return cause === undefined || ["unmovable", "assigns", "exits"].includes(cause.kind) ? blocker : cause;
+}
+
+/** Finds what keeps the statements from the declaration of a reference into the moved state to its last use from moving. */
+function blockerWithin(context: SliceContext, sequence: Sequence, name: string): SliceBlocker | undefined {
+  const first = sequence.findIndex((statement) => namesDeclaredAt(statement).includes(name));
+  const declaration = sequence[first];
+  if (declaration === undefined || !touchesOwned(context, declaration)) return undefined;
+  const last = sequence.findLastIndex(({ uses }) => uses.some((use) => use.name === name));
+  const together = blockerOfRun(context, sequence, first, Math.max(first, last) + 1, false);
+  if (together?.kind === "assigns") return undefined;
+  return together?.kind === "unmovable" ? { ...together, boundName: name } : together;
 }
 
 function longestRun(

@@ -23,6 +23,7 @@ import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, PlanEdit } from "../../../diagnostics/diagnostic.ts";
 import { guideTo } from "../../../diagnostics/guideTo.ts";
 import { effectsIn, findHandler, type Role } from "../../../model/protocol.ts";
+import type { ProvenanceStep } from "../../../model/provenance.ts";
 import type { Span } from "../../../model/span.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import { originalOf, type SplitComponent, type Split } from "../../split.ts";
@@ -125,12 +126,14 @@ function refuse(step: DecouplingStep, dependence: Dependence, stays: (effect: nu
   const flows = body?.effects.filter(({ id }) => stays(id)).flatMap((effect) => findFlow(body, effect, field) ?? []);
   const flow = flows?.find(({ condition }) => condition === undefined) ?? flows?.[0];
   if (flow !== undefined) return refuseFlow(step, dependence, flow);
+  const useIn = (access: StateAccess, component: string): ProvenanceStep => ({
+    what: `\`${access.handler}\` ${verbOf(access)} \`${field}\` in \`${component}\``,
+    span: access.span,
+  });
   return createDiagnostic("RVN216", neededInBoth(field, here, there), offending.span, {
-    label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,
-    related: [
-      { message: `\`${other.handler}\` ${verbOf(other)} \`${field}\` in \`${there}\``, span: other.span },
-      ...requestedAt(request, `\`${step.component}\``),
-    ],
+    label: useIn(offending, here).what,
+    path: [useIn(other, there), useIn(offending, here)],
+    related: requestedAt(request, `\`${step.component}\``),
     scenario: [
       `a forward is one-way, so neither component can query the other. Each would have its own \`${field}\` and miss the other's updates.`,
     ],

@@ -72,9 +72,15 @@ export function refuseSlice(
   const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, field, blocker);
   const start = effect.kind === "read" ? ", with the code that depends on it" : "";
   const moved = `this ${effect.kind} would move to \`${component}\`${start}`;
+  const path = pathOfBlocker(findHandler(step.role, handler)?.body, blocker);
+  // The plan has not asked for a read to move, so that read is one half of the cause.
+  const toRead = [
+    { what: label, span },
+    { what: moved, span: effect.span },
+  ];
   return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
     label,
-    path: pathToVariable(findHandler(step.role, handler)?.body, blocker),
+    path: path.length === 0 && effect.kind === "read" ? toRead : path,
     related: [
       ...(span === effect.span ? [] : [{ message: moved, span: effect.span }]),
       ...requestedAt(request, "the move"),
@@ -282,8 +288,23 @@ function findEntryVariable(region: Region, operand: Operand): string | undefined
   );
 }
 
+/** Shows the statement that leaves a region, unless it stands in its first line. */
+function pathFromExit(region: Region): Provenance {
+  const innermost = (outer: Region): Region => {
+    const inner = outer.children.find((child) => child.exits && contains(outer.span, child.span));
+    return inner === undefined ? outer : innermost(inner);
+  };
+  const { span } = innermost(region);
+  if (span.line === region.span.line) return [];
+  return [
+    { what: "this skips the code that follows", span },
+    { what: "this cannot be extracted as a statement", span: region.span },
+  ];
+}
+
 /** Traces a variable of a statement back to the moved state that it depends on. */
-function pathToVariable(body: HandlerBody | undefined, blocker: SliceBlocker): Provenance {
+function pathOfBlocker(body: HandlerBody | undefined, blocker: SliceBlocker): Provenance {
+  if (blocker.kind === "exits") return pathFromExit(blocker.region);
   if (body === undefined || blocker.kind !== "owned-name") return [];
   const { name, field, region } = blocker;
   const use = region.uses.find((local) => local.name === name);

@@ -21,7 +21,8 @@ import { verbOf } from "../../wording.ts";
 /** @param named The fields that the plan moves itself. */
 export function withTakenState(step: DecouplingStep, named: readonly string[], refusal: Diagnostic): Diagnostic {
   const { role, handlers, component } = step;
-  if (catalog[refusal.code].reportsOpacity === true) return refusal;
+  // The path of an alias begins at its cause already.
+  if (catalog[refusal.code].reportsOpacity === true && refusal.step !== undefined) return refusal;
   const forwarding = statefulFragments(step).flatMap(({ handler }) => accessesBy(role, handler));
   const concerned = [refusal, ...refusal.related]
     .flatMap(({ span }) => forwarding.filter((access) => overlap(span, access.span)))

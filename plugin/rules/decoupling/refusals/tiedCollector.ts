@@ -76,7 +76,10 @@ export function findTiedCollector(
   // A field that only this handler uses must follow the statements that use it together with shared state.
   const following = fieldsOf(late.filter((access) => !isVote(access)));
   const cleanups = [...late, ...others.flatMap(({ accesses }) => accesses)].filter(isVote);
-  const tests = tied.filter((access) => !isAtQuorum(access));
+  // State of the node as a whole comes first, because no other rule can move it.
+  const tests = tied
+    .filter((access) => !isAtQuorum(access))
+    .toSorted((a, b) => Number(isKeyed(a.cell)) - Number(isKeyed(b.cell)));
   return {
     handler,
     quorum,
@@ -137,6 +140,10 @@ export function refuseTiedCollector(request: RequestedComponent, main: string, c
           ? []
           : [{ what: `\`${rival.handler}\` ${describe([rival])} in \`${main}\``, span: rival.span }]),
         { what: `${marked.message}, which \`${main}\` needs too`, span: marked.span },
+        ...removals
+          .filter((_, i) => cleanups[i]?.handler !== handler.name)
+          .slice(0, 1)
+          .map(({ message, span }) => ({ what: message, span })),
       ],
       label: `${marked.message}, which \`${main}\` needs too`,
       related: [...others, ...removals, ...requestedAt(request.nameSpan, `\`${request.name}\``)],

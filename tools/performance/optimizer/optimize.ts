@@ -52,6 +52,8 @@ const MOST_CAVEATS = 10;
 const RELIEF = 0.95;
 /** A smaller speedup is not worth a machine and a hop. */
 const LEAST_SPEEDUP = TOLERANCE ** 2;
+/** A plan whose correctness rests on an unproved claim must be this much faster than the best proved one. */
+const LEAST_CLAIMED_GAIN = 1.5;
 /** With more partitions than this, the few keys of generated clients load them unevenly. */
 const EVEN_PARTITIONS = 16;
 /** Without a budget, the curve extends to this many machines for each node, and to no fewer than `least`. */
@@ -113,8 +115,7 @@ export async function optimize(request: Request): Promise<Optimized> {
   const unordered = ordered.map(searchIfUnordered);
   const mayReorder = request.mayReorder !== false && ordered.some(({ reordering }) => reordering !== undefined);
   const faster = mayReorder ? bestOf(unordered) : undefined;
-  // The author must check a declaration, so it has to gain as much as an edit would.
-  const claimed = faster !== undefined && keeping.peak / faster.plan.peak >= LEAST_GAIN ? faster : undefined;
+  const claimed = faster !== undefined && keeping.peak / faster.plan.peak >= LEAST_CLAIMED_GAIN ? faster : undefined;
   const [roles, found] = claimed === undefined ? [ordered, keeping] : [unordered, claimed.plan];
   const options = optionsOf(roles);
   const horizon = request.machines === undefined ? widest : Math.max(widest, 2 * budget);

@@ -31,7 +31,7 @@ const GIVE_UP_ORDER =
 
 /** Only the author knows whether this is true. */
 const DECLARE_UNORDERED =
-  "Declare that some messages need no order, if that is true. Without --check, riven plan names them.";
+  "Write this plan if the messages that it reorders need no order. riven check then lists them.";
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
 export type Fixer = (

@@ -12,7 +12,9 @@ export function cached<K, V>(
   key: K,
   make: () => V,
 ): V {
-  const found = known.get(key) ?? make();
-  known.set(key, found);
-  return found;
+  const found = known.get(key);
+  if (found !== undefined && found !== null) return found;
+  const made = make();
+  known.set(key, made);
+  return made;
 }

@@ -282,8 +282,11 @@ export function mapSubterms(term: Term, map: (subterm: Term) => Term): Term {
 export function memoise<T, K extends object = Term>(compute: (term: K) => T): (term: K) => T {
   const known = new WeakMap<K, T>();
   return (term) => {
-    if (!known.has(term)) known.set(term, compute(term));
-    return known.get(term) as T;
+    const found = known.get(term);
+    if (found !== undefined || known.has(term)) return found as T;
+    const result = compute(term);
+    known.set(term, result);
+    return result;
   };
 }
 

@@ -11,7 +11,7 @@
  *     if (Number.isFinite(mean)) this.server.closed({ mean });
  */
 import { findComparedValues } from "../analysis/comparisons/comparedValues.ts";
-import { listLikelyNaN } from "../analysis/comparisons/mayComputeNaN.ts";
+import { hasLikelyNaN, listLikelyNaN } from "../analysis/comparisons/mayComputeNaN.ts";
 import { sendersOf } from "../analysis/paths/messages.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
@@ -42,9 +42,9 @@ const PARSERS: ReadonlySet<Operator> = new Set([
 
 export function checkComputedNaN(protocol: Protocol, rewrite: Rewrite): readonly Diagnostic[] {
   const reliance = relianceOf(rewrite);
-  if (reliance === undefined) return [];
-  const { columns } = findComparedValues(protocol, reliance);
   const handlers = protocol.roles.filter(({ external }) => !external).flatMap((role) => role.handlers);
+  if (reliance === undefined || !handlers.some(hasLikelyNaN)) return [];
+  const { columns } = findComparedValues(protocol, reliance);
   // A number may pass through many messages, but one test where it is computed serves them all.
   const firstSends = new Map<PureTerm, SendEffect>();
   const certain = new Set<SendEffect>();

@@ -12,10 +12,11 @@
  */
 import type { SendEffect } from "../../model/effect.ts";
 import { isOneOf, type Operator } from "../../model/operator.ts";
-import { findColumn, type Handler, type Protocol } from "../../model/protocol.ts";
+import { effectsIn, findColumn, type Handler, type Protocol } from "../../model/protocol.ts";
 import { termsWithin, type PureTerm, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
+import { termsOf } from "../footprints/inferFootprints.ts";
 import { ValueTracer, type ValueSource } from "./traceValues.ts";
 
 /** These yield NaN only for an operand that is NaN. */
@@ -59,6 +60,13 @@ export function listLikelyNaN(
 ): readonly PureTerm[] {
   const computed = listComputed(protocol, sender, send, compared);
   return computed.flatMap(({ handler, term }) => (term.kind === "pure" && isLikelyNaN(handler, term) ? term : []));
+}
+
+/** Tests whether {@link listLikelyNaN} could find anything in a handler, which is far cheaper than tracing each send. */
+export function hasLikelyNaN(handler: Handler): boolean {
+  const operands = effectsIn(handler).flatMap(termsOf);
+  const all = termsWithin({ kind: "pure", op: "array", args: operands, injective: false });
+  return all.some((term) => term.kind === "pure" && isLikelyNaN(handler, term));
 }
 
 function isLikelyNaN(handler: Handler, term: PureTerm): boolean {

@@ -193,8 +193,13 @@ function isArmedByKey(uses: readonly TimerEffect[]): boolean {
 
 /** Lists the mutable fields that a footprint touches. */
 export function stateFields(footprint: Footprint): readonly string[] {
-  return [...new Set(footprint.accesses.map(({ cell }) => cell.field))];
+  return [...byField(footprint.accesses).keys()];
 }
+
+export const byField = memoise(
+  (accesses: readonly StateAccess[]): ReadonlyMap<string, readonly StateAccess[]> =>
+    Map.groupBy(accesses, ({ cell }) => cell.field),
+);
 
 /** Tests whether a field is mutable state. An unknown field counts as state. */
 export function isState(role: Role, name: string): boolean {

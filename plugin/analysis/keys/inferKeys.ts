@@ -19,7 +19,7 @@ import { distinct } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
-import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
+import { byField, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { findRoutingProblem, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
 import { allAccesses, keyProblem, type KeyProblem } from "./keyProblem.ts";
 import { explainMismatch, keylessBlocker, severalKeysBlocker, type KeyBlocker } from "./keyBlockers.ts";
@@ -253,8 +253,22 @@ function firstLegal(solutions: readonly KeySolution[]): KeySolution {
   return refused;
 }
 
+/** Trying each key of each handler is quadratic, and a plan that names its keys needs none of that. */
 function analyseGroup(problem: KeyProblem, handlers: readonly string[]): KeyGroup {
-  const fields = [...new Set(handlers.flatMap((name) => fieldsOf(problem, name)))];
+  let solved: ReturnType<typeof solveForEachKey> | undefined;
+  return {
+    handlers,
+    fields: [...new Set(handlers.flatMap((name) => fieldsOf(problem, name)))],
+    get policies() {
+      return (solved ??= solveForEachKey(problem, handlers)).policies;
+    },
+    get refused() {
+      return (solved ??= solveForEachKey(problem, handlers)).refused;
+    },
+  };
+}
+
+function solveForEachKey(problem: KeyProblem, handlers: readonly string[]): Pick<KeyGroup, "policies" | "refused"> {
   const seeds = handlers.flatMap((name) => {
     const handler = problem.handlers.get(name);
     if (handler === undefined) return [];
@@ -270,7 +284,7 @@ function analyseGroup(problem: KeyProblem, handlers: readonly string[]): KeyGrou
   const refused = solved.flatMap(({ seed, solution }) =>
     "blocker" in solution ? [{ ...seed, blocker: solution.blocker }] : [],
   );
-  return { handlers, fields, policies: [...policies.values()], refused };
+  return { policies: [...policies.values()], refused };
 }
 
 /** Groups the stateful handlers into connected components by the fields that they share. */
@@ -302,7 +316,8 @@ function fieldsOf(problem: KeyProblem, handler: string): readonly string[] {
 }
 
 function accessesTo(problem: KeyProblem, handler: string, field: string): readonly StateAccess[] {
-  return problem.footprints.get(handler)?.accesses.filter(({ cell }) => cell.field === field) ?? [];
+  const footprint = problem.footprints.get(handler);
+  return (footprint && byField(footprint.accesses).get(field)) ?? [];
 }
 
 function isMessage(handler: Handler | undefined): boolean {

@@ -18,7 +18,7 @@ import { effectsIn, type Handler, type Protocol, type Role } from "../../model/p
 import { isSameSpan } from "../../model/span.ts";
 import { mayOverlap, memoise, sameTerm, sameTerms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { sentAs } from "../dependencies/inferDependencies.ts";
-import { inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
+import { byField, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import {
   firstEffectOf,
   haveOrder,
@@ -187,8 +187,6 @@ function accessesOf(role: Role, target: ReceivingCode): readonly StateAccess[] {
 
 /** Every two handlers are compared, so the accesses from each effect onwards are listed only once. */
 const suffixesOf = memoise<Map<number, readonly StateAccess[]>, readonly StateAccess[]>(() => new Map());
-
-const byField = memoise((accesses: readonly StateAccess[]) => Map.groupBy(accesses, ({ cell }) => cell.field));
 
 function haveSameConflicts(a: StateAccess, b: StateAccess): boolean {
   if (a.write !== b.write || a.cell.field !== b.cell.field) return false;

@@ -219,6 +219,7 @@ function narrow(value: Data, bits: number): Data {
 
 /** Lists the alternatives of a value. Primitive alternatives are flattened. */
 export function leavesOf(terms: Terms, value: Value): readonly (Data | LocalReference)[] {
+  if (value.kind !== "choice") return [value];
   const leaves = new Set<Data | LocalReference>();
   const all = new Set([value]);
   for (const alternative of all) {

@@ -10,6 +10,7 @@
  *
  *     this.totals.set(m.id.trim(), this.totals.get(m.id.toLowerCase()) ?? 0);
  */
+import { cached } from "../../model/lookUp.ts";
 import { methodName, operatorId, propertyOperator, type Operator } from "../../model/operator.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -73,7 +74,11 @@ interface Facts {
   readonly size: number;
   /** The iteration that created a read, an element or an opaque term. */
   readonly scope: Iteration | undefined;
+  /** The operations without details of which the term is the first operand, by their second operand. */
+  uses: Map<Term | undefined, Pure[]> | undefined;
 }
+
+const NO_DETAILS: Details = {};
 
 /** A larger term becomes opaque, so that no consumer has to walk an exponentially large tree. */
 const MAX_SIZE = 200;
@@ -162,10 +167,26 @@ export class Terms {
     return this.#intern(key, { ...term, gives, ...(isCount && { isCount }) });
   }
 
-  pure(op: Operator, args: readonly Term[], details: Details = {}): Term {
-    const [only, other] = args;
+  pure(op: Operator, args: readonly Term[], details: Details = NO_DETAILS): Term {
+    const [only, other] = [args[0], args[1]];
     const isAppliedAgain = other === undefined && only?.kind === "pure" && only.op === op;
     if (isAppliedAgain && IDEMPOTENT.has(op)) return only;
+    if (details === NO_DETAILS && typeof op === "string" && only !== undefined && args.length <= 2)
+      return this.#simple(op, only, args);
+    return this.#pure(op, args, details);
+  }
+
+  /** Finds the tests of guards and the other small terms, which are requested again and again, without building a key. */
+  #simple(op: Operator, first: Term, args: readonly Term[]): Term {
+    const uses = (this.#factsOf(first).uses ??= new Map<Term | undefined, Pure[]>());
+    const known = uses.get(args[1])?.find((use) => use.op === op);
+    if (known !== undefined) return known;
+    const term = this.#pure(op, args, NO_DETAILS);
+    if (term.kind === "pure") cached(uses, args[1], () => []).push(term);
+    return term;
+  }
+
+  #pure(op: Operator, args: readonly Term[], details: Details): Term {
     // The details depend on the types of the arguments, which differ between guards and between handlers.
     const { gives = "", givesOthers, failsAt, partialAt, injective, means } = details;
     const limits = (givesOthers ? 1 : 0) | (failsAt ? 2 : 0) | (partialAt ? 4 : 0) | (injective ? 8 : 0);
@@ -318,7 +339,7 @@ export class Terms {
 
   /** Removes the negations around a condition. */
   positive(term: Term): { readonly term: Term; readonly negated: boolean } {
-    const [first] = term.kind === "pure" ? term.args : [];
+    const first = term.kind === "pure" ? term.args[0] : undefined;
     if (term.kind !== "pure" || first === undefined) return { term, negated: false };
     if (term.op === "!==" || term.op === "!=") return { term: this.not(term), negated: true };
     if (term.op !== "!") return { term, negated: false };
@@ -374,12 +395,13 @@ export class Terms {
   }
 
   #register<T extends Term>(term: T): T {
-    const inner = subterms(term).map((subterm) => this.#factsOf(subterm));
     const isFresh = isUnique(term);
+    const inner = isFresh && term.kind !== "element" ? [] : subterms(term);
     this.#facts.set(term, {
       id: this.#facts.size,
-      size: isFresh && term.kind !== "element" ? 1 : inner.reduce((sum, { size }) => sum + size, 1),
+      size: inner.reduce((sum, subterm) => sum + this.#factsOf(subterm).size, 1),
       scope: isFresh ? this.scope : undefined,
+      uses: undefined,
     });
     return term;
   }

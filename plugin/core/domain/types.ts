@@ -23,7 +23,7 @@ export function pointerTo(object: HeapObject): Type {
 
 /** Returns the union of two types, which is `a` itself if it contains `b`. */
 export function union(a: Type, b: Type): Type {
-  const added = b.objects.filter((object) => !a.objects.includes(object));
+  const added = a.objects === b.objects ? [] : b.objects.filter((object) => !a.objects.includes(object));
   if (added.length === 0 && (b.bits & ~a.bits) === 0) return a;
   return { bits: a.bits | b.bits, objects: added.length === 0 ? a.objects : [...a.objects, ...added] };
 }

@@ -90,6 +90,7 @@ function split(
   operation: (operand: Case) => Value,
   ignores?: (prototype: HeapObject) => boolean,
 ): Value {
+  if (isOneCase(value)) return operation(value);
   const mayMerge = run.phase === "handler" && value.objects.length > 1;
   const areAlike =
     ignores !== undefined && mayMerge && value.objects.every((object) => actsAsRecord(run, object, ignores));
@@ -113,6 +114,12 @@ function split(
     return branch(run, test, own, () => visit(others));
   };
   return visit([...groups]);
+}
+
+/** Recognises the usual operands, which need no grouping: one object, or primitives of one type. */
+function isOneCase({ bits, objects }: Type): boolean {
+  if (objects.length > 0) return objects.length === 1 && bits === 0;
+  return bits !== 0 && PRIMITIVE_GROUPS.some(([, group]) => (bits & ~group) === 0);
 }
 
 /** Tests for a record, or for an instance whose prototypes do not matter to the operation. */

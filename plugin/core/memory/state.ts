@@ -549,7 +549,7 @@ function mayLeadTo(prefix: readonly Term[], path: readonly Term[]): boolean {
 
 /** Tests whether two steps of a path may be the same. */
 export function mayEqual(a: Term, b: Term | undefined): boolean {
-  return a.kind !== "literal" || b?.kind !== "literal" || writtenKey(a) === writtenKey(b);
+  return a === b || a.kind !== "literal" || b?.kind !== "literal" || writtenKey(a) === writtenKey(b);
 }
 
 function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
@@ -558,8 +558,12 @@ function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
 
 /** Finds the first write since a load that may have put another object at its path. */
 function replacementOf(run: Activation, { path, after }: StateLocation): Replacement | undefined {
-  const since = run.log.replacements.slice(run.log.replacements.findLastIndex(({ id }) => id < after) + 1);
-  return since.find((event) => mayLeadTo(event.path, path) && !isExcluded(run, event.guard));
+  const { replacements } = run.log;
+  for (let i = replacements.findLastIndex(({ id }) => id < after) + 1; i < replacements.length; i++) {
+    const event = replacements[i] as Replacement;
+    if (mayLeadTo(event.path, path) && !isExcluded(run, event.guard)) return event;
+  }
+  return undefined;
 }
 
 export function isDetached(run: Activation, location: StateLocation): boolean {

@@ -70,7 +70,7 @@ const layers = {
     "schema",
     "plain",
   ],
-  "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter", "initialisation"],
+  "plugin/core": ["ir", "library", "domain", "memory", "operations", "interpreter", "initialisation", "incremental"],
   "plugin/analysis": [
     "footprints",
     "reordering",

@@ -34,12 +34,14 @@ import {
   freezeForEntry,
   modifiedAt,
 } from "./initialisation/moduleState.ts";
+import { scheduleFor, UNRECORDED } from "./incremental/replay.ts";
+import { ReplayMismatch } from "./incremental/stateDiffer.ts";
 import type { IrProgram } from "./ir/ir.ts";
 import type { ProgramContext } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
 import { conforms } from "./operations/conformance.ts";
 import type { Declarations, RoleDeclaration, AnalysedRole, Analysis, Coverage } from "./declarations.ts";
-import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
+import { analyseKey, escapedIn, prepare, sharedObjects, type PreparedRole } from "./analyseRole.ts";
 
 /**
  * Analyses each role in a world of its own, so that its result does not depend on the others and an editor can keep it.
@@ -122,7 +124,7 @@ function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, d
  * The compiler cannot see the code that an application passes, but it can follow a default.
  */
 function chooseOmitted(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
-  const attempt = (role: RoleDeclaration): Attempt => analyseAlone(create(), role, declarations);
+  const attempt = (role: RoleDeclaration): Attempt => analyseEdited(create, role, declarations);
   const isFollowed = ({ result, isOpaque }: Attempt): boolean => result !== undefined && isOpaque !== true;
   const differ = (a: Omitted | undefined, b: Omitted): boolean =>
     remaining(declared, a, declarations) !== remaining(declared, b, declarations);
@@ -147,12 +149,17 @@ interface Execution {
   readonly changes: number;
 }
 
-function execute(world: LoadedWorld, roles: readonly RoleDeclaration[], { definitions }: Declarations): Execution {
+function execute(
+  world: LoadedWorld,
+  roles: readonly RoleDeclaration[],
+  { definitions }: Declarations,
+  begin = (role: PreparedRole): AnalysedRole => role.analyse(),
+): Execution {
   const escaped = new Set(escapedIn(world));
   const prepared = roles.map((role, i) => prepare(world, role, `${String(i)} ${role.name}`, definitions));
-  const converge = (): readonly AnalysedRole[] => prepared.map((analyseRole) => analyseRole());
+  const converge = (): readonly AnalysedRole[] => prepared.map((role) => role.analyse());
   const changes = moduleChanges(world);
-  return { world, results: converge(), converge, escaped, changes };
+  return { world, results: prepared.map(begin), converge, escaped, changes };
 }
 
 interface Attempt {
@@ -165,21 +172,34 @@ interface Attempt {
   readonly execution?: Execution;
 }
 
+/** Replays the earlier analysis of an edited role if it can, and otherwise starts afresh. */
+function analyseEdited(create: () => LoadedWorld, role: RoleDeclaration, declarations: Declarations): Attempt {
+  try {
+    return analyseAlone(create(), role, declarations);
+  } catch (error) {
+    if (!(error instanceof ReplayMismatch) || role.edit === undefined) throw error;
+    const attempt = analyseAlone(create(), { ...role, edit: { ...role.edit, earlier: undefined } }, declarations);
+    return { ...attempt, role };
+  }
+}
+
 function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarations: Declarations): Attempt {
   const known = moduleChanges(world);
-  const execution = execute(world, [declaration], declarations);
+  let schedule = UNRECORDED;
+  const execution = execute(world, [declaration], declarations, (prepared) => {
+    schedule = scheduleFor(world, prepared.instance, declaration);
+    return prepared.analyse(schedule);
+  });
   const [role] = execution.results;
   const constants = constantsUsed(world, world.loading, declarations.topLevel);
   const exposed = sharedObjects(world).flatMap(({ exposure, callee }) =>
     exposure !== undefined && callee?.kind === "closure" ? [callee.closure.code().span] : [],
   );
   const alone = { ...coverageOf(world), constants, exposed: [...exposed, ...world.entryCode] };
-  return {
-    role: declaration,
-    result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
-    isOpaque: role === undefined || [role, ...role.handlers.values()].some(({ opaque }) => opaque.length > 0),
-    ...(declarations.roles.length === 1 && { execution }),
-  };
+  const result = role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined;
+  const isOpaque = role === undefined || [role, ...role.handlers.values()].some(({ opaque }) => opaque.length > 0);
+  schedule.finish(result !== undefined && !isOpaque);
+  return { role: declaration, result, isOpaque, ...(declarations.roles.length === 1 && { execution }) };
 }
 
 function coverageOf({ violations, executed }: ProgramContext): Coverage {

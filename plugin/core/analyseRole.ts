@@ -84,6 +84,7 @@ import type {
   Identities,
   AnalysedKey,
 } from "./declarations.ts";
+import { UNRECORDED, type Schedule } from "./incremental/replay.ts";
 import { describeLoops } from "./memory/entryLoops.ts";
 import { storedGenerators } from "./interpreter/generators.ts";
 
@@ -130,13 +131,19 @@ interface Constructed {
   readonly createsEmpty: (type: Type) => boolean;
 }
 
-/** Runs the constructor of a role. Returns a function that analyses its handlers, and may be called again. */
+export interface PreparedRole {
+  /** Analyses the handlers, and may be called again. */
+  readonly analyse: (schedule?: Schedule) => AnalysedRole;
+  readonly instance: Instance;
+}
+
+/** Runs the constructor of a role. */
 export function prepare(
   world: ProgramContext,
   role: RoleDeclaration,
   key: string,
   known: () => Definitions,
-): () => AnalysedRole {
+): PreparedRole {
   const definitions = known();
   const { heap } = world;
   const instance: Instance = { key, root: undefined, state: new Set(), moduleObjects: new Map() };
@@ -236,35 +243,49 @@ export function prepare(
     createsEmpty,
   };
   const runRound = roundsOf(constructed, hypotheses, definitions);
-  return () => describeRole(constructed, hypotheses, converge(hypotheses, runRound));
+  const analyse = (schedule = UNRECORDED): AnalysedRole =>
+    describeRole(
+      constructed,
+      hypotheses,
+      converge(hypotheses, () => runRound(schedule)),
+    );
+  return { analyse, instance };
 }
 
 /** Returns a function that runs all handlers under the current hypotheses. */
-function roundsOf(constructed: Constructed, hypotheses: Hypotheses, definitions: Definitions): () => Round {
+function roundsOf(
+  constructed: Constructed,
+  hypotheses: Hypotheses,
+  definitions: Definitions,
+): (schedule: Schedule) => Round {
   const { world, role, instance, stored } = constructed;
   const { heap } = world;
   const explored = new Set<string>();
   const suspects = new Set<Instruction>();
 
-  /** Repeats the handlers until the heap stops changing, and returns the last activation of each. */
-  function runUntilStable(all: readonly HandlerDeclaration[]): ReadonlyMap<HandlerDeclaration, Activation> {
-    const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
+  /** Repeats the handlers until the heap stops changing, and returns the last activation of each, unless that was replayed. */
+  function runUntilStable(
+    all: readonly HandlerDeclaration[],
+    schedule: Schedule,
+  ): ReadonlyMap<HandlerDeclaration, Activation | undefined> {
+    const runs = new Map<HandlerDeclaration, { readonly run: Activation | undefined; readonly version: number }>();
     // A handler's first run mostly discovers which fields are state, so it records no trace.
     for (const handler of all.filter(({ name }) => !explored.has(name))) {
       explored.add(handler.name);
-      activate(world, instance, role, stored, handler, definitions, false);
+      schedule.activate(handler, () => activate(world, instance, role, stored, handler, definitions, false));
     }
     for (let stale: readonly HandlerDeclaration[] = all, pass = 0; stale.length > 0; pass += 1) {
       for (const handler of stale) {
         const { version } = heap;
-        const run =
+        const run = schedule.activate(handler, () =>
           pass < MAX_PASSES
             ? activate(world, instance, role, stored, handler, definitions, true)
             : abandon(
                 new Activation(world, instance, "handler", handler.name, handler.span),
                 role,
                 "state whose description does not converge",
-              );
+              ),
+        );
         runs.set(handler, { run, version });
       }
       stale = pass < MAX_PASSES ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
@@ -272,15 +293,22 @@ function roundsOf(constructed: Constructed, hypotheses: Hypotheses, definitions:
     return new Map([...runs].map(([handler, { run }]) => [handler, run]));
   }
 
-  return () => {
+  return (schedule) => {
+    schedule.beginRound();
     const timers = timerHandlers(instance, hypotheses.isPeriodic).filter(
       ({ name }) => role.runs?.includes(name) ?? true,
     );
-    const runs = runUntilStable([...hypotheses.declared, ...timers.map(declareTimer)]);
+    const runs = runUntilStable([...hypotheses.declared, ...timers.map(declareTimer)], schedule);
+    schedule.endRound();
+    // The terms that describe the role must not depend on which handler ran last.
+    world.terms.span = role.span;
     const handlers = lazy(() => {
       // A generated component keeps the branches that only other components take.
-      if (role.state === undefined) distrustSkippedState([...runs.values()], suspects);
-      return new Map([...runs].map(([{ name }, run]) => [name, resultsOf(run)]));
+      const executed = [...runs.values()].filter((run) => run !== undefined);
+      if (role.state === undefined) distrustSkippedState(executed, suspects, schedule.reachedElsewhere(runs));
+      const results = new Map([...runs].map(([handler, run]) => [handler.name, schedule.resultOf(handler, run)]));
+      schedule.endRound();
+      return results;
     });
     return { timers, handlers, fields: lazy(() => describeFields(constructed, hasOpaqueHandler({ handlers }))) };
   };
@@ -492,7 +520,7 @@ function receive(
             span: run.span,
           }),
         );
-  (run.instance.payloads ??= new Map()).set(run.name, payload);
+  (run.instance.payloads ??= new Map()).set(run.name, { bits: payload.bits, objects: payload.objects });
   if (parameters !== undefined) return parameters.map((name) => load(run, payload, run.constant(name)));
   // A periodic timer and a start have no sender, which only the wrapper of a decorator can see.
   const bits = input === undefined && senders.length === 0 && run.instance.root !== undefined ? UNDEFINED : 0;

@@ -16,6 +16,7 @@ import type { Term } from "../model/term.ts";
 import type { Construction } from "./initialisation/initialHeap.ts";
 import type { TimerHandler } from "./interpreter/initialTimers.ts";
 import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
+import type { HandlerEdit, Recording } from "./incremental/replay.ts";
 import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { IrFunction, Slot } from "./ir/ir.ts";
@@ -23,7 +24,7 @@ import type { Isolation, ProgramContext } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { ComparedCopy, IdentityTest, HeldClass } from "./interpreter/instances.ts";
 
-export type { Analysed, FrozenConstant, Loading, Precision, TopLevel };
+export type { Analysed, FrozenConstant, HandlerEdit, Loading, Precision, Recording, TopLevel };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -61,6 +62,7 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly runs?: readonly string[];
   readonly omitted?: Omitted | undefined;
   readonly isolated?: Pick<Isolation, "fields" | "classes">;
+  readonly edit?: HandlerEdit | undefined;
   /** An earlier result for the same code. The role is then analysed only if the roles affect each other. */
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
 }

@@ -18,7 +18,7 @@ import { cached, lookUp } from "../../model/lookUp.ts";
 import type { Operator } from "../../model/operator.ts";
 import { findRole, writesTo, type Handler, type Protocol } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import { serialOf, writtenKey, type Cell, type PureTerm, type Term } from "../../model/term.ts";
+import { memoise, serialOf, writtenKey, type Cell, type PureTerm, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 
 /** A part of a value. */
@@ -44,6 +44,8 @@ export interface ValueSource extends ValuePart {
   readonly handler: Handler;
 }
 
+const nameOf = memoise(({ path, isDeep }: ValuePart) => JSON.stringify([path, isDeep]));
+
 export class ValueTracer {
   /** The parts of payloads that the traced values may come from. */
   readonly sources: ValueSource[] = [];
@@ -66,7 +68,7 @@ export class ValueTracer {
     if (term === undefined) return;
     const part = given.path.length > MAX_STEPS ? { path: given.path.slice(0, MAX_STEPS), isDeep: true } : given;
     const seen = cached(this.#seen, handler, () => new Set<string>());
-    const key = JSON.stringify([serialOf(term), part.path, part.isDeep]);
+    const key = `${String(serialOf(term))} ${nameOf(part)}`;
     if (seen.has(key)) return;
     seen.add(key);
     this.#pending.push([handler, term, part]);

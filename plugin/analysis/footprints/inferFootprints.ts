@@ -196,9 +196,8 @@ export function stateFields(footprint: Footprint): readonly string[] {
   return [...byField(footprint.accesses).keys()];
 }
 
-export const byField = memoise(
-  (accesses: readonly StateAccess[]): ReadonlyMap<string, readonly StateAccess[]> =>
-    Map.groupBy(accesses, ({ cell }) => cell.field),
+export const byField = memoise((accesses: readonly StateAccess[]): ReadonlyMap<string, readonly StateAccess[]> =>
+  Map.groupBy(accesses, ({ cell }) => cell.field),
 );
 
 /** Tests whether a field is mutable state. An unknown field counts as state. */

@@ -221,7 +221,7 @@ function narrow(value: Data, bits: number): Data {
 export function leavesOf(terms: Terms, value: Value): readonly (Data | LocalReference)[] {
   if (value.kind !== "choice") return [value];
   const leaves = new Set<Data | LocalReference>();
-  const all = new Set([value]);
+  const all = new Set<Value>([value]);
   for (const alternative of all) {
     if (alternative.kind !== "choice") leaves.add(alternative);
     else if (alternative.size === 0) leaves.add(flatten(terms, alternative));

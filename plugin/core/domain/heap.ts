@@ -25,6 +25,7 @@ import {
   type Escape,
   type KeyProperties,
 } from "./values.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import type { Flag } from "./flags.ts";
 
@@ -84,21 +85,37 @@ const KINDS_OF_DATA = {
   unvalidated: ["record", "array", "map", "set", "bytes", "function"],
 } as const;
 
+/** Tests whether a key contains the id of a site or an object of the edited code; see `Heap.edited`. */
+export function isEditedKey(key: string): boolean {
+  return /(?:^| )-\d/.test(key);
+}
+
 export class Heap {
   /** Increases whenever a fact changes on which an earlier activation may have relied. */
   version = 0;
   /** The top-level code that is running, while the modules load. */
   loading: Span | undefined;
-  readonly #objects = new Map<string, HeapObject>();
-  readonly #ids = new WeakMap<object, number>();
-  #nextId = 0;
+  readonly registry = {
+    objects: new Map<string, HeapObject>(),
+    ids: new Map<object, number>(),
+    nextObject: 0,
+    nextId: 0,
+  };
+  /**
+   * Set while an editor's analysis runs the handlers. The sites and objects of the edited code get negative ids, so that
+   * an edit changes no other id. `requests` counts the uses of their keys.
+   */
+  edited: { readonly sites: ReadonlySet<object>; nextId: number; requests: number } | undefined;
 
   /** Returns the object with this key. `initialize` runs once, when the object is created. */
   object(key: string, kind: ObjectKind, origin: CreationPhase, initialize?: (object: HeapObject) => void): HeapObject {
-    const known = this.#objects.get(key);
+    const { registry } = this;
+    const edited = this.edited && isEditedKey(key) ? this.edited : undefined;
+    if (edited !== undefined) edited.requests += 1;
+    const known = registry.objects.get(key);
     if (known !== undefined) return known;
     const object: HeapObject = {
-      id: this.#objects.size,
+      id: edited === undefined ? registry.nextObject++ : edited.nextId--,
       kind,
       origin,
       prototype: defaultPrototype(kind),
@@ -111,20 +128,19 @@ export class Heap {
       holdingFields: [],
       createdAt: origin === "library" ? undefined : this.loading,
     };
-    this.#objects.set(key, object);
+    registry.objects.set(key, object);
     initialize?.(object);
     return object;
   }
 
   all(): Iterable<HeapObject> {
-    return this.#objects.values();
+    return this.registry.objects.values();
   }
 
   /** Numbers an instruction or a declaration, for use in the key of an object. */
   idOf(site: object): number {
-    const id = this.#ids.get(site) ?? this.#nextId++;
-    this.#ids.set(site, id);
-    return id;
+    const { registry, edited } = this;
+    return cached(registry.ids, site, () => (edited?.sites.has(site) === true ? edited.nextId-- : registry.nextId++));
   }
 
   /** Returns the type of all plain data. Objects of one `key` are distinct from all others. */

@@ -125,6 +125,7 @@ export class Terms {
   readonly #pending = new Set<Term>();
   readonly #objectReads = new Set<Term>();
   readonly #implications = new Map<Term, Implication[]>();
+  #count = 0;
 
   constructor(span: Span) {
     this.span = span;
@@ -171,9 +172,8 @@ export class Terms {
     const [only, other] = [args[0], args[1]];
     const isAppliedAgain = other === undefined && only?.kind === "pure" && only.op === op;
     if (isAppliedAgain && IDEMPOTENT.has(op)) return only;
-    if (details === NO_DETAILS && typeof op === "string" && only !== undefined && args.length <= 2)
-      return this.#simple(op, only, args);
-    return this.#pure(op, args, details);
+    const isSimple = details === NO_DETAILS && typeof op === "string" && args.length <= 2;
+    return isSimple && only !== undefined ? this.#simple(op, only, args) : this.#pure(op, args, details);
   }
 
   /** Finds the tests of guards and the other small terms, which are requested again and again, without building a key. */
@@ -240,22 +240,22 @@ export class Terms {
     const leaves = this.tracksDependences
       ? this.leaves([...inputs, ...(this.operands?.() ?? [])], (term) => !this.#pending.has(term))
       : [];
-    return this.#register({ kind: "opaque", id: this.#facts.size, inputs: leaves, why, span: this.span });
+    return this.#register({ kind: "opaque", id: this.#count, inputs: leaves, why, span: this.span });
   }
 
   /** Returns a new term for a value that may depend on anything. */
   unknown(why: Reason): Term {
-    return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span });
+    return this.#register({ kind: "opaque", id: this.#count, inputs: undefined, why, span: this.span });
   }
 
   /** Returns a new term for a reading of the clock or a draw. */
   input(input: Input): Term {
     const why = `\`${input.name}()\``;
-    return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span, input });
+    return this.#register({ kind: "opaque", id: this.#count, inputs: undefined, why, span: this.span, input });
   }
 
   pending(why: Reason): Pending {
-    const term = this.#register<Pending>({ kind: "opaque", id: this.#facts.size, inputs: [], why, span: this.span });
+    const term = this.#register<Pending>({ kind: "opaque", id: this.#count, inputs: [], why, span: this.span });
     this.#pending.add(term);
     return term;
   }
@@ -349,7 +349,16 @@ export class Terms {
 
   /** The id of the next new term. */
   get count(): number {
-    return this.#facts.size;
+    return this.#count;
+  }
+
+  /** Leaves the ids below `count` to the terms of an earlier analysis. */
+  skipTo(count: number): void {
+    this.#count = Math.max(this.#count, count);
+  }
+
+  has(object: object): boolean {
+    return this.#facts.has(object as Term);
   }
 
   idOf(term: Term): number {
@@ -398,7 +407,7 @@ export class Terms {
     const isFresh = isUnique(term);
     const inner = isFresh && term.kind !== "element" ? [] : subterms(term);
     this.#facts.set(term, {
-      id: this.#facts.size,
+      id: this.#count++,
       size: inner.reduce((sum, subterm) => sum + this.#factsOf(subterm).size, 1),
       scope: isFresh ? this.scope : undefined,
       uses: undefined,

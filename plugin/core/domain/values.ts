@@ -224,6 +224,12 @@ export interface HeapObject {
   pureSources?: Type;
   /** The clones that may have kept an alias of the object, each with the code that creates it. */
   clones?: Map<HeapObject, Span>;
+  /** For a clone, the object that it descends from. A clone of a clone has no description of its own, so the heap stays finite. */
+  original?: HeapObject;
+  /** Some object of the site has contributed its properties. */
+  hasContent?: true;
+  /** Some object of the site has contributed its prototype. */
+  hasPrototype?: true;
   /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
   self?: Slot;
   callee?: Callee;

@@ -31,9 +31,15 @@ const SKIPPED = {
  * @param suspects The uses that earlier calls have found. An opaque role loses its helpers and settings for good, so a
  * use stays suspect even if the coarser analysis believes that it is dead. Otherwise a refusal would blame those
  * fields, and not the use.
+ * @param elsewhere The code that further handlers have reached, whose activations were replayed.
  */
-export function distrustSkippedState(runs: readonly Activation[], suspects: Set<Instruction>): void {
-  const isReached = (code: Instruction | Block): boolean => runs.some(({ reached }) => reached.has(code));
+export function distrustSkippedState(
+  runs: readonly Activation[],
+  suspects: Set<Instruction>,
+  elsewhere: ReadonlySet<object>,
+): void {
+  const reached = new Set([...elsewhere, ...runs.flatMap((run) => [...run.reached])]);
+  const isReached = (code: Instruction | Block): boolean => reached.has(code);
   for (const run of runs) {
     for (const call of run.calls) {
       const skipped = skippedUses(call, isReached);

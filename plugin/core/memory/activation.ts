@@ -72,6 +72,8 @@ export interface ProgramContext {
   readonly roles: readonly Slot[];
   /** The decorators that wrap their methods or, with `why`, are opaque. All others have no effect on their classes. */
   decorators: readonly { readonly span: Span; readonly why?: Reason }[];
+  /** The values that code has stored as metadata, and the first code that can read them. */
+  metadata?: { readonly values: readonly Value[]; readonly reader: Escape | undefined };
   /** Orders the creation and the use of variables and objects. */
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */

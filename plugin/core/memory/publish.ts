@@ -362,8 +362,6 @@ function describeClosure(run: Activation, { site, scope, creationTime }: LocalOb
   run.published.add(site);
 }
 
-const withPrototype = new WeakSet<HeapObject>();
-
 /**
  * Adds a prototype to those of a site. A heap object can name only one class of the library, so a second one makes it
  * unknown.
@@ -371,10 +369,10 @@ const withPrototype = new WeakSet<HeapObject>();
 export function addPrototype({ heap, span }: Activation, site: HeapObject, prototype: HeapObject["prototype"]): void {
   const before = site.prototype;
   if (typeof prototype === "object" && typeof before === "object") site.prototype = union(before, prototype);
-  else if (!withPrototype.has(site)) site.prototype = prototype;
+  else if (site.hasPrototype !== true) site.prototype = prototype;
   else if (prototype !== before)
     heap.abandon(site, { why: "one `new` for several classes of the library", span, reported: false });
-  withPrototype.add(site);
+  site.hasPrototype = true;
   if (site.prototype !== before) heap.version += 1;
 }
 
@@ -529,7 +527,7 @@ function mergeLog(walk: Walk, object: LocalObject, path: readonly Term[] | undef
     }
   });
   if (kind === "array" && mayHaveHoles(entries)) heap.add(site, undefined, primitive(ABSENT));
-  const isFirst = !described.has(site) && site.properties.size === 0 && site.elements === NOTHING;
+  const isFirst = site.hasContent !== true && site.properties.size === 0 && site.elements === NOTHING;
   mergeProperties(run, site, properties.types);
   const isCreatedOnceByModule = isFirst && run.phase === "module" && object.scope === undefined;
   if (isCreatedOnceByModule && !isKeyed) site.constants = constantsOf(entries);
@@ -585,23 +583,21 @@ function isOverwritten(entries: readonly LoggedWrite[], index: number, name: str
   return entries.some((entry, i) => i > index && certainlyWrites(entry));
 }
 
-const described = new WeakSet<HeapObject>();
-
 /** A property is certainly present only if every object of the site has had it. */
 function mergeProperties({ heap }: Activation, site: HeapObject, properties: ReadonlyMap<string, Type>): void {
-  if (!described.has(site) && site.properties.size === 0) {
+  if (site.hasContent !== true && site.properties.size === 0) {
     for (const [name, type] of properties) site.properties.set(name, type);
     heap.version += 1;
   } else {
     for (const name of new Set([...site.properties.keys(), ...properties.keys()]))
       heap.add(site, name, properties.get(name) ?? primitive(ABSENT));
   }
-  described.add(site);
+  site.hasContent = true;
 }
 
 /** Prepares a site whose objects start empty and are only known through the heap. */
 export function describeAsEmpty(run: Activation, site: HeapObject): void {
-  if (described.has(site) || site.properties.size > 0)
+  if (site.hasContent === true || site.properties.size > 0)
     for (const name of site.properties.keys()) run.heap.add(site, name, primitive(ABSENT));
-  described.add(site);
+  site.hasContent = true;
 }

@@ -549,7 +549,8 @@ function mayLeadTo(prefix: readonly Term[], path: readonly Term[]): boolean {
 
 /** Tests whether two steps of a path may be the same. */
 export function mayEqual(a: Term, b: Term | undefined): boolean {
-  return a === b || a.kind !== "literal" || b?.kind !== "literal" || writtenKey(a) === writtenKey(b);
+  if (a === b) return true;
+  return a.kind !== "literal" || b?.kind !== "literal" || writtenKey(a) === writtenKey(b);
 }
 
 function isExcluded(run: Activation, { conjuncts }: Guard): boolean {

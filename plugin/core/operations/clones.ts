@@ -79,16 +79,11 @@ function isOnCycle({ objects }: Type): boolean {
 }
 
 /**
- * The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite.
- */
-const originals = new WeakMap<HeapObject, HeapObject>();
-
-/**
  * Tests whether no validation limits the depth of an object. An object that a handler builds or changes may hold a
  * clone of its predecessor, as in `{ previous: structuredClone(entry) }`, and so gain a level in each activation.
  */
 function mayGrow(object: HeapObject): boolean {
-  const { origin } = originals.get(object) ?? object;
+  const { origin } = object.original ?? object;
   const isFromHandler = origin === "handler" || isWritten(object);
   return isFromHandler || isRepeated(object) || isComputed(object);
 }
@@ -97,9 +92,9 @@ function mayGrow(object: HeapObject): boolean {
 function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Sharing): Type {
   const { heap } = run;
   const copyOf = (object: HeapObject): HeapObject => {
-    const original = originals.get(object) ?? object;
+    const original = object.original ?? object;
     return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
-      originals.set(copy, original);
+      copy.original = original;
       if (original.witnesses.untypedAt !== undefined) copy.witnesses.untypedAt = original.witnesses.untypedAt;
       // The clone of a `Buffer` is a `Uint8Array`.
       if (object.kind === "instance" || (object.kind === "bytes" && object.prototype !== "Buffer"))

@@ -124,16 +124,11 @@ export function libraryValue(run: Activation, given: string): Data {
   return run.foreign({ ...cause, ...(inspects && { keepsClasses: true, keepsRoles: true }) }, isOfPackage(name));
 }
 
-const metadata = new WeakMap<
-  Activation["heap"],
-  { readonly values: readonly Value[]; readonly reader: Escape | undefined }
->();
-
 /** Notes values of metadata, or code that can read them. They escape once there are both. */
 export function storeMetadata(run: Activation, added: readonly Value[], cause?: Escape): void {
-  const { values = [], reader = cause } = metadata.get(run.heap) ?? {};
+  const { values = [], reader = cause } = run.world.metadata ?? {};
   const all = [...values, ...added];
-  metadata.set(run.heap, { values: all, reader });
+  run.world.metadata = { values: all, reader };
   if (reader !== undefined) escape(run, cause === undefined ? added : all, [], reader);
 }
 

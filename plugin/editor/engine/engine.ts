@@ -154,7 +154,7 @@ export class Engine {
     const analysed = [...this.#analysed];
     try {
       this.setText(file, `${text.slice(0, span.end - 1)} ${text.slice(span.end - 1)}`);
-      this.analyse(folder, options);
+      this.#programs.readingsOf(folder).tentatively(() => this.analyse(folder, options));
     } finally {
       this.setText(file, unsaved);
       for (const [key, value] of analysed) this.#analysed.set(key, value);

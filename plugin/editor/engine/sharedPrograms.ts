@@ -50,9 +50,13 @@ export class SharedPrograms {
     const plan =
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(typeScriptPath(path)) || existsSync(path)) ??
       join(folder, PLAN_FILE);
-    const cache = cached(this.#readings, folder, () => new CachedReadings());
+    const cache = this.readingsOf(folder);
     const opened = workspace.open({ root, folder, files, plan }, located.ambient);
     return refuseWithoutRole({ ...opened, cache, unsaved: this.#unsaved }, folder);
+  }
+
+  readingsOf(folder: string): CachedReadings {
+    return cached(this.#readings, folder, () => new CachedReadings());
   }
 
   /** Opens the application that has this configuration. If none of its modules imports `Ahead`, it has no diagnostics. */

@@ -6,7 +6,7 @@ import type { Node, ts } from "ts-morph";
 import type { Column } from "../../model/protocol.ts";
 import type { Ask, Search } from "../syntax/ask.ts";
 import { CachedErrors, type TypeError } from "./cachedErrors.ts";
-import { CachedRoles, type CachedRole, type RoleContext } from "./cachedRoles.ts";
+import { CachedRoles, type CachedRole, type EditedMethod, type RecordedEdit, type RoleContext } from "./cachedRoles.ts";
 import { nodesAt, positionsOf, type NodePosition } from "./nodePositions.ts";
 import { PieceFacts } from "./pieceFacts.ts";
 import { SeenSources } from "./seenSources.ts";
@@ -43,6 +43,19 @@ export class CachedReadings {
 
   keepRole(context: RoleContext, result: CachedRole): void {
     if (this.#sources !== undefined) this.#roles.set(this.#sources, context, result);
+  }
+
+  editOf(context: RoleContext): EditedMethod | undefined {
+    return this.#sources && this.#roles.editOf(this.#sources, context);
+  }
+
+  keepRecording(context: RoleContext, recorded: RecordedEdit): void {
+    if (this.#sources !== undefined) this.#roles.keepRecording(this.#sources, context, recorded);
+  }
+
+  /** See `CachedRoles.tentatively`. The edit must lie inside a method. */
+  tentatively(analyse: () => void): void {
+    this.#roles.tentatively(analyse);
   }
 
   /** Lists TypeScript's errors in a file, except syntax errors. */

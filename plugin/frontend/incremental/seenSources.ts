@@ -78,6 +78,11 @@ export class SeenSources {
     return this.#pairs(earlier, fileName)?.filter(({ then, now }) => then.text !== now.text);
   }
 
+  /** Lists those of all files. */
+  allChangedSince(earlier: SeenSources): readonly ChangedBody[] {
+    return [...this.#files.keys()].flatMap((fileName) => this.changedSince(earlier, fileName) ?? []);
+  }
+
   /** Pairs the hidden bodies of a file with their earlier versions. An unchanged file has no pairs. */
   #pairs(earlier: SeenSources, fileName: string): readonly ChangedBody[] | undefined {
     const before = earlier.#files.get(fileName);

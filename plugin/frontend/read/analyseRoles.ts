@@ -8,9 +8,11 @@ import type {
   AnalysedRole,
   Declarations,
   HandlerDeclaration,
+  HandlerEdit,
   Identities,
   Loading,
   Precision,
+  Recording,
   RoleDeclaration,
   Coverage,
 } from "../../core/declarations.ts";
@@ -307,11 +309,29 @@ export function analyseClasses(
   const planned = (open.plan?.getDescendants() ?? []).flatMap(({ compilerNode: node }) =>
     ts.isStringLiteralLike(node) ? node.text.replace(/\s/g, "") : [],
   );
-  const contextOf = ({ node }: Subject): RoleContext => ({ node: node.compilerNode, root, plan });
+  const contextOf = ({ node, precision = "precise" }: Subject): RoleContext => ({
+    node: node.compilerNode,
+    checker,
+    precision,
+    root,
+    plan,
+  });
+  const recordings = new Map<Subject, { readonly method: string; readonly recording: Recording }>();
+  const editOf = (subject: Subject): HandlerEdit | undefined => {
+    const edited = cache?.editOf(contextOf(subject));
+    const name = subject.methods.find(({ method }) => method.compilerNode === edited?.method)?.method.getName();
+    if (edited === undefined || name === undefined) return undefined;
+    return {
+      name,
+      isEdited: ({ span }) => desugared.nodeOf(span) === edited.method,
+      earlier: edited.earlier,
+      keep: (recording) => recordings.set(subject, { method: name, recording }),
+    };
+  };
   const declared = subjects.map((subject) => {
     const cached = cache?.role(contextOf(subject));
     const known = subject.precision === "precise" && cached?.role.isSummary === true ? undefined : cached;
-    return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
+    return { ...declareRole(subject), beforeHandler, ...(known ? { known } : { edit: editOf(subject) }) };
   });
   const declarations: Declarations = {
     roles: declared,
@@ -387,6 +407,11 @@ export function analyseClasses(
     });
     const complete = { ...role, handlers: new Map(handlers) };
     cache.keepRole(contextOf(subject), { role: complete, alone });
+    const recorded = recordings.get(subject);
+    if (recorded !== undefined) {
+      const others = handlers.filter(([name]) => name !== recorded.method && !name.startsWith(`${recorded.method}:`));
+      cache.keepRecording(contextOf(subject), { ...recorded, others: new Map(others) });
+    }
     return complete;
   });
   return {

@@ -25,6 +25,11 @@ export function helperOf(node: ts.Node, owner: ts.ClassDeclaration, checker: ts.
   return { name, callSites: classes.flatMap(accessesIn).filter((use) => use.text === name && refersToIt(use)).length };
 }
 
+/** Counts the call sites of each method. They are all that the regions of a handler say about code that it does not run. */
+export function countCallSites(owner: ts.ClassDeclaration, checker: ts.TypeChecker): readonly number[] {
+  return owner.members.map((member) => helperOf(member, owner, checker)?.callSites ?? 0);
+}
+
 /** Lists a class and then its base classes. */
 export function lineage(node: ts.ClassLikeDeclaration, checker: ts.TypeChecker): readonly ts.ClassLikeDeclaration[] {
   const classes = [node];

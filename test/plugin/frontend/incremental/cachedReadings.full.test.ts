@@ -7,6 +7,7 @@ import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
 import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts";
+import { renumbered } from "../../../support/renumbered.ts";
 import { byTier } from "../../../support/tier.ts";
 
 const NIGHTS = 14;
@@ -39,7 +40,8 @@ describe("CachedReadings", () => {
     let open = openInMemory(Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])));
     const cache = new CachedReadings();
     const check = (): void => {
-      expect(readProtocol({ ...open, cache })).toEqual(readProtocol(open));
+      const [warm, cold] = [readProtocol({ ...open, cache }), readProtocol(open)];
+      expect({ ...warm, roles: warm.roles.map(renumbered) }).toEqual({ ...cold, roles: cold.roles.map(renumbered) });
       expect(validateLanguage({ ...open, cache })).toEqual(validateLanguage(open));
     };
     check();

@@ -3,6 +3,7 @@
  * reads them from the source. Each works as both a standard (TC39) and a legacy (`experimentalDecorators`) decorator.
  * Marks are stored by class and member name, so they survive decorators that wrap a member or the class.
  */
+import { ambient } from "./ambient.ts";
 import type { AnyClass, RoleClass } from "./binding.ts";
 import { callerFile } from "./callerFile.ts";
 import { callRecorder } from "./callRecorder.ts";
@@ -61,9 +62,13 @@ export function markRole(
     const description = { name: context?.name ?? declaredName(target), ...kind };
     const recorded = callRecorder()?.recordClass(target as never, description.name);
     marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
+    const complete = (): void => {
+      recordMembers(recorded ?? target);
+      if (recorded !== undefined && ambient.boundClasses?.has(target) === true) ambient.boundClasses.add(recorded);
+    };
     // A standard decorator runs before the static fields are defined, and a legacy one afterwards.
-    if (context === undefined) recordMembers(target);
-    else context.addInitializer(() => recordMembers(target));
+    if (context === undefined) complete();
+    else context.addInitializer(complete);
     return recorded;
   };
 }

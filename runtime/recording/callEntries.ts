@@ -29,7 +29,7 @@ export function printQuestion(args: readonly unknown[]): string {
 
 type Arguments = readonly Json[];
 
-/** `test` identifies a {@link RecordedTest}, within which `instance` and `call` are positions. */
+/** `test` identifies a {@link TestRecording}, within which `instance` and `call` are positions. */
 export type CallEntry = { readonly test: string } & (
   | { readonly kind: "constructed"; readonly role: string; readonly args: Arguments }
   | ({ readonly kind: "called" } & Omit<RecordedCall, "returned" | "ids">)
@@ -38,7 +38,7 @@ export type CallEntry = { readonly test: string } & (
 );
 
 /** The objects that were constructed with no call in between, as the nodes of a system are, and the calls on them. */
-export interface RecordedTest {
+export interface TestRecording {
   readonly instances: readonly RecordedInstance[];
   readonly calls: readonly RecordedCall[];
 }
@@ -61,7 +61,7 @@ export interface RecordedCall {
   readonly ids: readonly string[];
 }
 
-export function testsIn(entries: readonly RecordedEntry[]): readonly RecordedTest[] {
+export function testsIn(entries: readonly RecordedEntry[]): readonly TestRecording[] {
   return [...Map.groupBy(entries as readonly CallEntry[], ({ test }) => test).values()].map((own) => {
     const results = new Map(own.flatMap((entry) => (entry.kind === "returned" ? [[entry.call, entry.ids]] : [])));
     const answers = Map.groupBy(

@@ -12,7 +12,8 @@ export function findMisfit(
 ): string | undefined {
   for (const [index, { name, schema, optional, handle, holdsInstances }] of parameters.entries()) {
     const value = index < args.length ? decodeValue(args[index] ?? null) : undefined;
-    const isUnchecked = handle !== undefined || holdsInstances === true || (optional === true && value === undefined);
+    const isOmitted = optional === true && value === undefined;
+    const isUnchecked = handle !== undefined || holdsInstances === true || isOmitted;
     const mismatch = isUnchecked ? undefined : findMismatch(schema, value, definitions);
     if (mismatch !== undefined) return printMismatch(name, mismatch);
   }

@@ -8,7 +8,7 @@ export {
   type RecordedInstance,
   type RecordedSignatures,
   RECORDED_METHODS_VARIABLE,
-  type RecordedTest,
+  type TestRecording,
   testsIn,
 } from "./callEntries.ts";
 export { findMisfit } from "./findMisfit.ts";

@@ -10,7 +10,7 @@ import {
   findMisfit,
   type RecordedCall,
   type RecordedSignatures,
-  type RecordedTest,
+  type TestRecording,
 } from "../../runtime/recording/index.ts";
 import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
 import type { ServiceRecording } from "../verify/threads/job.ts";
@@ -58,9 +58,9 @@ function listedParameters({ roles }: Protocol, role: string, message: string): r
 
 /** Removes the calls that no client could make, and says why for each. */
 export function fitTests(
-  tests: readonly RecordedTest[],
+  tests: readonly TestRecording[],
   signatures: SignaturesByRole,
-): { readonly tests: readonly RecordedTest[]; readonly misfits: readonly string[] } {
+): { readonly tests: readonly TestRecording[]; readonly misfits: readonly string[] } {
   const misfits: string[] = [];
   const fitted = tests.map(({ instances, calls }) => {
     const fits = ({ instance, method, args }: RecordedCall): boolean => {

@@ -10,7 +10,7 @@ import {
   type HandleAnswer,
   type RecordedCall,
   type RecordedInstance,
-  type RecordedTest,
+  type TestRecording,
 } from "../../runtime/recording/index.ts";
 import { errorText } from "../errorText.ts";
 import { asBoolean, asString, listOf, type Parser, recordOf, wholeNumber } from "../verify/counterexample/parsers.ts";
@@ -23,7 +23,7 @@ const USUAL_TESTS = 8;
 
 /** Returns no tests if there is no file, and the reason if it is damaged. */
 export function readRecordingFile(folder: string): {
-  readonly tests: readonly RecordedTest[];
+  readonly tests: readonly TestRecording[];
   readonly damage?: string;
 } {
   const path = join(folder, RECORDING_FILE);
@@ -36,7 +36,7 @@ export function readRecordingFile(folder: string): {
 }
 
 /** Replaces the recording, and returns its text. */
-export function writeRecordingFile(folder: string, tests: readonly RecordedTest[]): string {
+export function writeRecordingFile(folder: string, tests: readonly TestRecording[]): string {
   const text = `${JSON.stringify({ format: FORMAT, tests }, undefined, 2)}\n`;
   // The calls may hold keys and other secrets.
   writeFileSync(join(folder, RECORDING_FILE), text, { mode: 0o600 });
@@ -44,13 +44,13 @@ export function writeRecordingFile(folder: string, tests: readonly RecordedTest[
 }
 
 /** Selects a few tests that together complete every handler which any test has completed. */
-export function selectTests(tests: readonly RecordedTest[]): readonly RecordedTest[] {
-  const completedIn = ({ instances, calls }: RecordedTest): ReadonlySet<string> =>
+export function selectTests(tests: readonly TestRecording[]): readonly TestRecording[] {
+  const completedIn = ({ instances, calls }: TestRecording): ReadonlySet<string> =>
     new Set(calls.filter(({ returned }) => returned).map((call) => `${instances[call.instance]?.role} ${call.method}`));
   // Sorted, so that the order in which a runner's processes finish does not change the file.
   const distinct = [...new Map(tests.map((test) => [JSON.stringify(test), test]))].sort(([a], [b]) => (a < b ? -1 : 1));
   let rest = distinct.map(([, test]) => ({ test, gain: completedIn(test) }));
-  const kept: RecordedTest[] = [];
+  const kept: TestRecording[] = [];
   for (;;) {
     const [best, ...others] = rest.sort(
       (a, b) => b.gain.size - a.gain.size || b.test.calls.length - a.test.calls.length,
@@ -73,7 +73,7 @@ const asValue: Parser<Json> = (value, path) => {
 const asFile = recordOf({
   format: wholeNumber(FORMAT, FORMAT),
   tests: listOf(
-    recordOf<RecordedTest>({
+    recordOf<TestRecording>({
       instances: listOf(
         recordOf<RecordedInstance>({
           role: asString,

@@ -1,17 +1,18 @@
 /** Handlers that validate their input, with the calls of a script. The tests run in order. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { compile } from "../../../plugin/compile.ts";
 import { verifyOutput } from "../../../tools/build/verifyOutput.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { itNightly } from "../../support/tier.ts";
-import { riven } from "../cli/riven.ts";
+import { repository, riven } from "../cli/riven.ts";
 
 const bank = (result: string): string => `
 import { Ask, On, Role, type Ref } from "riven";
 import { createHash, randomUUID } from "node:crypto";
 @Role({ external: true }) export abstract class Customer {
-  abstract opened(m: { token: string }): void;
+  abstract opened(m: { account: string; token: string }): void;
 }
 export const sign = (key: string, text: string): string => createHash("sha256").update(key + text).digest("hex");
 @Role() export class Bank {
@@ -22,7 +23,7 @@ export const sign = (key: string, text: string): string => createHash("sha256").
     if (m.proof !== sign(this.key, m.account)) throw new Error("bad proof");
     const token = randomUUID();
     this.accounts.set(m.account, { token, balance: 0 });
-    from.opened({ token });
+    from.opened({ account: m.account, token });
   }
   @Ask({ parameters: ["account", "token", "sum"] }) pay(account: string, token: string, sum: number): number {
     const entry = this.accounts.get(account);
@@ -66,6 +67,16 @@ const cwd = writeTemporaryProject(
       node.role.open({ account, proof: sign("key", account) }, node.ref(Customer, "c"));
       node.role.pay(account, node.sent(Customer, "opened").at(-1)?.payload.token ?? "", 5);
     }`,
+    "start.ts": `import { instances, start, system } from "riven/runtime";
+    import { Bank, Customer, sign } from "./bank/protocol.ts";
+    import rewritten from "./bank/rewritten/index.ts";
+    const original = { ...system({ name: "bank", roles: [instances(Bank, 1, "key")] }), schema: rewritten.schema };
+    const running = await start({ system: original, data: "data" });
+    const client = running.connect(Customer);
+    const request = { account: "alice", proof: sign("key", "alice") };
+    const opened = await client.call(Bank, "bank-1", "open", request, { answers: ["opened"], by: "account" });
+    await client.at(Bank, "bank-1").pay("alice", opened.payload.token, 3);
+    await running.stop();`,
     "ledger/ledger.ts": ledger(CHECKSUM).replace("SIZE", "1"),
     "ledger.ts": `import { Ledger } from "./ledger/ledger.ts";
     for (const iban of ["DE00000001", "DE77000002"]) {
@@ -117,11 +128,35 @@ describe("a role", () => {
   });
 });
 
+itNightly("records an asynchronous, durable role under `start`", async () => {
+  const durable = bank("(entry.balance += sum)")
+    .replace("Ask, On", "Ask, Durable, On")
+    .replace("private readonly accounts", "@Durable() $&")
+    .replace(/pay\((.*)\): number \{/, "async pay($1): Promise<number> { await null;");
+  writeFileSync(join(cwd, "bank/protocol.ts"), durable);
+  await run("build", "bank", "--no-verify");
+  const register = `--import=${pathToFileURL(join(repository, "plugin/loader/register.ts")).href}`;
+  const { text } = await run("verify", "bank", "--", process.execPath, register, "start.ts");
+  expect(text).toMatch(/Recorded 2 calls[^]*\. verified: /);
+});
+
 describe("a durable service", () => {
   itNightly("completes with the recorded checksums and secrets", async () => {
     expect((await run("build", "ledger")).text).toMatch(/not verified: Ledger.\w+ and Ledger.\w+ never completed/);
     await run("verify", "ledger", "--", process.execPath, "ledger.ts");
     expect((await run("build", "ledger")).text).toMatch(/^verified: \d+ runs with generated clients and recorded/);
+  });
+
+  itNightly("is recorded while it runs on threads", async () => {
+    const script = `import { service } from "riven/runtime";
+      import { Ledger } from "./ledger/ledger.ts";
+      await using ledger = await service(Ledger, { data: "ledger-data" });
+      for (const iban of ["DE00000001", "DE77000002"]) await ledger.count(iban, await ledger.open(iban));`;
+    writeFileSync(join(cwd, "threads.ts"), script);
+    const recording = readFileSync(join(cwd, "ledger/riven.recording.json"));
+    const { text } = await run("verify", "ledger", "--", process.execPath, "threads.ts");
+    writeFileSync(join(cwd, "ledger/riven.recording.json"), recording);
+    expect(text).toMatch(/Recorded 4 calls[^]*\. verified: /);
   });
 
   itNightly("is refuted when forced, although each test has one key", () => {

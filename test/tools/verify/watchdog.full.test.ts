@@ -105,7 +105,7 @@ describe("the reach of a verification", () => {
     expect(hasGaps(reach)).toBe(true);
     expect(renderReach(reach, []).join("\n").replace(/\s+/g, " ")).toBe(
       " No run reached 2 handlers: Worker.unused, Caller.done. " +
-        "help: a client in run.ts can send the messages that reach such a handler. Only `riven verify --faults` runs an `@OnRecover` handler. " +
+        "help: a client in run.ts, or a test that `riven verify -- npm test` records, can send the messages that reach such a handler. Only `riven verify --faults` runs an `@OnRecover` handler. " +
         "Worker.run threw in all 1 activation, in the original too. " +
         "For example, worker-1 handled run({ times: 1e+300 }) from caller-1 and threw Error: out of order",
     );

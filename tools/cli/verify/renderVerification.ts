@@ -45,7 +45,10 @@ export function renderVerification(summary: Summary, system: string, colours: Co
     failing === undefined
       ? `${colours.green(gradeOf(summary))} ${colours.bold(system)}: ${matched}`
       : wrap(`${colours.red("not verified")} ${colours.bold(system)}: ${failing}. Apart from that, ${matched}`),
-    ...renderCoverage(coverage),
+    ...renderCoverage({
+      ...coverage,
+      writingRuns: total([summary, ...further], (stage) => stage.coverage.writingRuns),
+    }),
     ...further.filter(({ name }) => !isRecorded(name)).map(renderFurther),
     ...(recorded === 0 ? [] : [`  ${runs(recorded)} of the recorded workloads also matched the original`]),
     ...renderGaps(summary),

@@ -6,7 +6,7 @@ import type { CompileResult } from "../../../plugin/internal.ts";
 import {
   readRecording,
   RECORDED_METHODS_VARIABLE,
-  type RecordedTest,
+  type TestRecording,
   RECORDING_VARIABLE,
   testsIn,
 } from "../../../runtime/recording/index.ts";
@@ -65,7 +65,7 @@ export async function recordAndVerify(
   }
   const kept = selectTests(tests);
   const text = explainWriteErrors(io.cwd, () => writeRecordingFile(compiled.folder, kept));
-  const calls = (some: readonly RecordedTest[]): number => total(some, (test) => test.calls.length);
+  const calls = (some: readonly TestRecording[]): number => total(some, (test) => test.calls.length);
   const file = displayPath(join(compiled.folder, RECORDING_FILE), io.cwd);
   const summary = [
     `Recorded ${count(calls(tests), "call")}, and kept ${String(calls(kept))} for later builds in ${file}.`,
@@ -85,7 +85,7 @@ async function record(
   command: readonly string[],
   signatures: SignaturesByRole,
   { io }: Context,
-): Promise<readonly RecordedTest[] | string> {
+): Promise<readonly TestRecording[] | string> {
   const directory = temporaryDirectory("riven-recording-");
   try {
     // The types of a large protocol exceed the limit of an environment variable.

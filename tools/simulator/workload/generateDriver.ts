@@ -28,7 +28,7 @@ import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
 import { generateValue, pick, UninhabitedError, type ValueSource } from "./generateValue.ts";
 import { nextBurst, sizesOf, type Burst } from "./bursts.ts";
 import { matchPattern, pickPattern } from "./matchPattern.ts";
-import { RecordedClient, valuesByProperty } from "./recordedClient.ts";
+import { RecordedClient, type RecordedOperation, valuesByProperty } from "./recordedClient.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";
 import { choicesOf, scalars } from "./scalars.ts";
 
@@ -98,10 +98,9 @@ export function generateDriver(
   const { roles, definitions } = spec.schema;
   const load = style === "load" && roles[name]?.isImplicit === true ? SERVICE_LOAD : LOAD;
   const targets = internal.flatMap((role) => targetsIn(role, name, spec));
-  const targetOf = ({ role, handler }: RecordedMessage): Target | undefined =>
-    targets.find((target) => roleOf(target.role).name === role && target.handler === handler);
   const tests = style === "recorded" ? (spec.recorded ?? []) : [];
-  const [recorded, known] = [tests[0]?.messages.filter(targetOf) ?? [], valuesByProperty(tests)];
+  const recorded = tests[0]?.messages.filter((message) => targetOf(message, targets)) ?? [];
+  const known = valuesByProperty(tests);
 
   class GeneratedClient extends (external as new () => object) {
     readonly rivenSelf = self();
@@ -109,22 +108,6 @@ export function generateDriver(
     readonly rivenPeers = new Map(internal.map((role) => [roleOf(role).name, peers(() => role)]));
     readonly rivenState: ClientState = { answered: 0, pending: [], received: [] };
     readonly rivenRecorded = new RecordedClient(recorded, known);
-  }
-
-  /** Sends the next recorded message. Returns undefined if the client is to generate this operation. */
-  function replay(client: GeneratedClient, choose: Choose, permitted: readonly Target[]): Sent | undefined {
-    const { rivenSelf, rivenOwnRole, rivenPeers, rivenRecorded } = client;
-    const operation = rivenRecorded.next(choose, rivenSelf.id, rivenOwnRole.ids[0] === rivenSelf.id);
-    const target = operation && targetOf(operation.message);
-    if (operation === undefined || target === undefined || !permitted.includes(target)) return undefined;
-    const { message, exact, mutated, waits, onReply } = operation;
-    // The test's own messages satisfy the assumptions, and a mutation may not.
-    const candidates = target.dependencies.length > 0 ? [exact] : [mutated, exact];
-    const [accepted] = candidates.flatMap((payload) => acceptedBy(target, payload, definitions));
-    const nodes = [...(rivenPeers.get(message.role) ?? [])];
-    const receiver = nodes[message.node % nodes.length];
-    if (accepted === undefined || receiver === undefined) return undefined;
-    return { waits, reply: sendPayload(receiver, message.handler, accepted.payload)?.then(onReply) };
   }
 
   function request(
@@ -140,7 +123,8 @@ export function generateDriver(
       style === "load" || scheduler === undefined ? load : drawProfile(scheduler, spec, style));
     const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
     const allowed = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
-    const replayed = replay(this, choose, allowed);
+    const next = this.rivenRecorded.next(choose, rivenSelf.id, isFirst);
+    const replayed = next && replay(next, allowed, rivenPeers, definitions);
     if (replayed !== undefined) return outcomeOf(replayed, state, fresh);
     // A generated message could contradict a recorded one.
     const permitted = recorded.length === 0 ? allowed : allowed.filter(({ dependencies }) => dependencies.length === 0);
@@ -161,23 +145,7 @@ export function generateDriver(
     // If `prepare` is rare, a ballot must not keep rising through `accept` either.
     const number = style === "load" && spec.rare !== undefined ? operation % profile.keys : operation;
     const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation: number };
-    const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
-      const fitting = state.received.filter(([, value]) => !findMismatch(property.schema, value, definitions));
-      const namesakes = fitting.filter(([key]) => key === property.name);
-      // A reply's `token` is probably meant for a request's `token`; any other value is worth an occasional try.
-      const [likely, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
-      // A client cannot guess an id that a server has created, so only this choice reaches the entry behind it.
-      // Where no handler creates ids, such a string is the echo of a request, and favouring it would skew the keys.
-      const created = spec.creators === undefined ? [] : likely.filter(([, value]) => resemblesId(value));
-      const candidates = created.length > 0 ? created : likely;
-      const isLikely = created.length > 0 || (profile.follows === true && namesakes.length > 0);
-      if (candidates.length === 0 || (isLikely ? choose(6) === 0 : choose(oneIn) !== 1)) return undefined;
-      const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
-      // A server may send what a client may not, and a generated client must never be rejected.
-      const isAccepted =
-        findNaN(value) === undefined && createValidator(property.schema, definitions, "message")(value) === undefined;
-      return isAccepted ? { value } : undefined;
-    };
+    const recall: ValueSource["recall"] = (property) => recallFor(property, state, spec, choose);
     const plain = { choose, definitions, recall, ...scalars(choose, options) };
     const source = style === "load" ? plain : byProperty(plain, spec, { style, burst: state.burst, fresh, operation });
     const payload = schema && generateValue(schema, source);
@@ -228,6 +196,31 @@ export function generateDriver(
   return GeneratedClient;
 }
 
+/** Offers a value that the client has received. */
+function recallFor(
+  property: NamedSchema,
+  state: ClientState,
+  spec: WorkloadSpec,
+  choose: Choose,
+): { readonly value: unknown } | undefined {
+  const { definitions } = spec.schema;
+  const fitting = state.received.filter(([, value]) => !findMismatch(property.schema, value, definitions));
+  const namesakes = fitting.filter(([key]) => key === property.name);
+  // A reply's `token` is probably meant for a request's `token`; any other value is worth an occasional try.
+  const [likely, oneIn] = namesakes.length > 0 ? [namesakes, 3] : [fitting, 12];
+  // A client cannot guess an id that a server has created, so only this choice reaches the entry behind it.
+  // Where no handler creates ids, such a string is the echo of a request, and favouring it would skew the keys.
+  const created = spec.creators === undefined ? [] : likely.filter(([, value]) => resemblesId(value));
+  const candidates = created.length > 0 ? created : likely;
+  const isLikely = created.length > 0 || (state.profile?.follows === true && namesakes.length > 0);
+  if (candidates.length === 0 || (isLikely ? choose(6) === 0 : choose(oneIn) !== 1)) return undefined;
+  const value = withoutUndeclared(property.schema, structuredClone(pick(choose, candidates)[1]), definitions);
+  // A server may send what a client may not, and a generated client must never be rejected.
+  const isAccepted =
+    findNaN(value) === undefined && createValidator(property.schema, definitions, "message")(value) === undefined;
+  return isAccepted ? { value } : undefined;
+}
+
 /** An operation that a client has begun. */
 interface Sent {
   readonly waits: boolean;
@@ -245,6 +238,28 @@ function outcomeOf(
   if (!waits) return undefined;
   if (pending.push(id) > MAX_PENDING) pending.shift();
   return id;
+}
+
+function targetOf({ role, handler }: RecordedMessage, targets: readonly Target[]): Target | undefined {
+  return targets.find((target) => roleOf(target.role).name === role && target.handler === handler);
+}
+
+/** Sends a recorded message. Returns undefined if this client may not. */
+function replay(
+  { message, exact, mutated, waits, onReply }: RecordedOperation,
+  targets: readonly Target[],
+  members: ReadonlyMap<string, Peers<object>>,
+  definitions: Definitions,
+): Sent | undefined {
+  const target = targetOf(message, targets);
+  if (target === undefined) return undefined;
+  // The test's own messages satisfy the assumptions, and a mutation may not.
+  const candidates = target.dependencies.length > 0 ? [exact] : [mutated, exact];
+  const [accepted] = candidates.flatMap((payload) => acceptedBy(target, payload, definitions));
+  const nodes = [...(members.get(message.role) ?? [])];
+  const receiver = nodes[message.node % nodes.length];
+  if (accepted === undefined || receiver === undefined) return undefined;
+  return { waits, reply: sendPayload(receiver, message.handler, accepted.payload)?.then(onReply) };
 }
 
 /** Returns the declared part of a payload, unless input validation would reject it. */

@@ -12,7 +12,13 @@ import { hostname, loadavg } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { runInThisContext } from "node:vm";
-import { HostCallError, withHostTraps, withoutHostCalls } from "../../../../tools/simulator/index.ts";
+import {
+  HostCallError,
+  withHostTraps,
+  notingPackageDraws,
+  refusingPackageDraws,
+  withoutHostCalls,
+} from "../../../../tools/simulator/index.ts";
 
 /** Calls with side effects run only while they are trapped. */
 const CALLS: readonly (readonly [call: string, use: () => unknown])[] = [
@@ -144,5 +150,7 @@ it("discards the console output of a simulation, and only that", () => {
 it("names the package that makes a call", () => {
   const filename = "/app/node_modules/@cron/parser/index.js";
   const draw = runInThisContext("(math) => math.random()", { filename }) as (math: Math) => number;
-  expect(() => withoutHostCalls(() => draw(Math))).toThrow("the package @cron/parser,");
+  const simulate = (): number => withoutHostCalls(() => draw(Math));
+  expect(() => refusingPackageDraws(simulate)).toThrow("the package @cron/parser,");
+  expect(notingPackageDraws(simulate)).toEqual({ result: expect.any(Number) as number, hasDrawn: true });
 });

@@ -22,10 +22,8 @@ import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { OUTPUT_FOLDER } from "./loader/findSources.ts";
 import type { Rewrite } from "./model/component.ts";
-import { distinctBy } from "./model/lists.ts";
 import type { Protocol } from "./model/protocol.ts";
 import { provedAmong, type ProvedService } from "./model/serviceVerdict.ts";
-import { keyOf } from "./model/span.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { isForced, timer, type CompileOptions } from "./compileOptions.ts";
 import type { CompileResult } from "./compileResult.ts";
@@ -70,8 +68,7 @@ function reportingErrors(run: () => Emitted): Emitted {
   try {
     return run();
   } catch (error) {
-    // Several components may need the same code.
-    const errors = distinctBy(emissionErrorsIn(error), ({ span }) => keyOf(span));
+    const errors = emissionErrorsIn(error);
     const diagnostics = errors.map(({ message, span, details }) => createDiagnostic("RVN431", message, span, details));
     return { files: [], diagnostics };
   }

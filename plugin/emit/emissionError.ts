@@ -1,4 +1,5 @@
-import type { Span } from "../model/span.ts";
+import { distinctBy } from "../model/lists.ts";
+import { keyOf, type Span } from "../model/span.ts";
 
 /** Thrown when a plan is sound, but the source cannot be written out as components. */
 export class EmissionError extends Error {
@@ -28,7 +29,9 @@ export function emitEach<Item, Result>(items: readonly Item[], emit: (item: Item
   return results;
 }
 
-export function throwAll(errors: readonly EmissionError[]): void {
+export function throwAll(all: readonly EmissionError[]): void {
+  // Several components may need the same code.
+  const errors = distinctBy(all, ({ span }) => keyOf(span));
   const [first, second] = errors;
   if (first !== undefined) throw second === undefined ? first : new AggregateError(errors, first.message);
 }

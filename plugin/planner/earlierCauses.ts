@@ -6,7 +6,7 @@
  *     if (isFull) throw new Error("full");     // 2. this may throw
  */
 import { accessesBy, writeOf } from "../analysis/footprints/inferFootprints.ts";
-import { catalog } from "../diagnostics/catalog.ts";
+import type { Code } from "../diagnostics/catalog.ts";
 import { withEarlierStep } from "../diagnostics/createDiagnostic.ts";
 import { isError, placesOf, type Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
@@ -14,6 +14,9 @@ import { effectsIn, shapeOf, type Protocol, type Role } from "../model/protocol.
 import type { ProvenanceStep } from "../model/provenance.ts";
 import { contains, isSameSpan, overlap, type Span } from "../model/span.ts";
 import { cellsRead, type Term } from "../model/term.ts";
+
+/** The refusals to separate two pieces of code. */
+const OF_SEPARATION: ReadonlySet<Code> = new Set(["RVN201", "RVN205", "RVN209", "RVN216"]);
 
 export function withEarlierCause({ roles }: Protocol, refusal: Diagnostic): Diagnostic {
   if (!isError(refusal)) return refusal;
@@ -39,8 +42,7 @@ function readBehindThrow({ handlers }: Role, { span, step }: Diagnostic): Proven
  * depends. A forward cannot separate the rest of that handler from the test.
  */
 function earlyExit(role: Role, refusal: Diagnostic): ProvenanceStep | undefined {
-  const { group, reportsOpacity } = catalog[refusal.code];
-  if (group !== "decoupling" || reportsOpacity === true) return undefined;
+  if (!OF_SEPARATION.has(refusal.code)) return undefined;
   const marked = role.handlers
     .flatMap(({ name }) => accessesBy(role, name))
     .flatMap(({ cell, span }) => (contains(refusal.span, span) ? cell.field : []));

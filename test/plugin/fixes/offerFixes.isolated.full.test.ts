@@ -159,7 +159,9 @@ describe("does not offer", () => {
       "if (client !== undefined)",
       "if (client !== undefined && this.pending.size > 0)",
     );
-    expect(titles(fixture)).toEqual(["Let `write` borrow, which pauses all partitions", "Leave `main` unpartitioned"]);
+    // There are two errors, with the same fixes.
+    const fixes = ["Let `write` borrow, which pauses all partitions", "Leave `main` unpartitioned"];
+    expect(titles(fixture)).toEqual([...fixes, ...fixes]);
   });
 
   it("`hold: true` if it does not remove the error", () => {

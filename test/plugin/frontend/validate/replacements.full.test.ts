@@ -79,7 +79,7 @@ it("says how to replace a JSON module", () => {
     body: `${COUNT} return limits.max;`,
   });
   const { errors } = checkFixture({ files: { ...files, "limits.json": '{ "max": 5 }' } });
-  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("import it in `run.ts`")]);
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("import it where the system starts")]);
 });
 
 it("says how to replace `hasOwnProperty` on a table", () => {

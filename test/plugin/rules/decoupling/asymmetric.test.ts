@@ -25,5 +25,5 @@ it("returns effects only to the component that owns their state", () => {
 });
 
 it("refuses to return the effects of one activation to two components", () => {
-  expect(codesOf(applySource(shop("this.highest = m.n; this.sales += m.n;"), PLAN))).toEqual(["RVN201", "RVN201"]);
+  expect(codesOf(applySource(shop("this.highest = m.n; this.sales += m.n;"), PLAN))).toEqual(["RVN227"]);
 });

@@ -115,7 +115,7 @@ describe("mutually independent decoupling", () => {
   @Every(100) expire(): void { this.now += 1; for (const [id, until] of this.until) if (until < this.now) this.until.delete(id); }
 }`;
     expect(only(applySource(leases, `plan(Leases, { reaper: { moves: ["expire"] } })`))).toMatchObject({
-      code: "RVN201",
+      code: "RVN205",
     });
     const together = applySource(leases, `plan(Leases, { all: { moves: ["expire", "renew"] } })`);
     expect(together.diagnostics).toEqual([]);

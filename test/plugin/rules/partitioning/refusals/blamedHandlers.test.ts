@@ -11,7 +11,7 @@ it("blames a shared counter beside a limit on the size", () => {
   const members = `${STORE} private seq = 0;
     @Ask() put(m: { id: string }): number { this.jobs.set(m.id, 1); return this.seq++; }
     @Ask() add(m: { id: string }): void { if (this.jobs.size < 5) this.jobs.set(m.id, 1); }`;
-  expect(refusalsOf(members, PLAN)).toEqual(['RVN301 at "this.seq++"']);
+  expect(refusalsOf(members, PLAN)).toEqual(['RVN301 at "this.seq++"', 'RVN302 at "this.jobs.size"']);
 });
 
 it("asks to sort a list whose handler also deletes entries, which then suffices", () => {
@@ -32,5 +32,5 @@ it("reports keys that disagree before a sorted listing with ties, also beside a 
     @Ask() add(m: { id: string; name: string }): string { this.users.set(m.id, { name: m.name }); return this.greeting; }
     @Ask() both(m: { id: string; other: string }): boolean { return this.users.has(m.id) && this.users.has(m.other); }
     @Ask() all(): { name: string }[] { return [...this.users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)); }`;
-  expect(refusalsOf(members, PLAN)).toEqual([expect.stringContaining("this.users.has(m.other)")]);
+  expect(refusalsOf(members, PLAN)).toEqual([expect.stringContaining("this.users.has(m.other)"), expect.stringContaining("RVN335")]);
 });

@@ -34,7 +34,7 @@ function sourceOf(declarations: string): string | undefined {
 function mappedSource(declarations: string): string | undefined {
   const map: unknown = ts.readConfigFile(`${declarations}.map`, (path) => ts.sys.readFile(path)).config;
   const { sources, sourceRoot } = (map ?? {}) as { readonly sources?: unknown; readonly sourceRoot?: unknown };
-  const [source, another]: readonly unknown[] = Array.isArray(sources) ? sources : [];
+  const [source, another] = Array.isArray(sources) ? (sources as readonly unknown[]) : [];
   if (typeof source !== "string" || another !== undefined) return undefined;
   return posix.join(posix.dirname(declarations), typeof sourceRoot === "string" ? sourceRoot : "", source);
 }

@@ -32,5 +32,8 @@ it("reports keys that disagree before a sorted listing with ties, also beside a 
     @Ask() add(m: { id: string; name: string }): string { this.users.set(m.id, { name: m.name }); return this.greeting; }
     @Ask() both(m: { id: string; other: string }): boolean { return this.users.has(m.id) && this.users.has(m.other); }
     @Ask() all(): { name: string }[] { return [...this.users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)); }`;
-  expect(refusalsOf(members, PLAN)).toEqual([expect.stringContaining("this.users.has(m.other)"), expect.stringContaining("RVN335")]);
+  expect(refusalsOf(members, PLAN)).toEqual([
+    expect.stringContaining("this.users.has(m.other)"),
+    expect.stringContaining("RVN335"),
+  ]);
 });

@@ -51,7 +51,7 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/volatile/main.ts"),
     },
     analysis: {
-      about: "growth of the analysis with branches and with the depth of calls",
+      about: "growth of the analysis with branches, the depth of calls and the number of handlers",
       command: tsx("bench/analysisTime.ts"),
     },
     cluster: {

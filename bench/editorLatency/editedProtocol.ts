@@ -4,7 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import type { Place, ServerDiagnostic, TypeScriptServer } from "./typescriptServer.ts";
 
 /** An unused disabling comment shows that a result is new, and leaves the work of the analysis the same. */
-const MARKER = { text: "// riven-disable-next-line RVN111 -- marks this edit\n", code: 153 };
+const MARKER = { text: "// riven-disable-next-line RVN111 -- marks this edit\n", code: 151 };
 const IDLE_MILLISECONDS = 600;
 
 export class EditedProtocol {

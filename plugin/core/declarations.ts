@@ -16,7 +16,7 @@ import type { Term } from "../model/term.ts";
 import type { Construction } from "./initialisation/initialHeap.ts";
 import type { TimerHandler } from "./interpreter/initialTimers.ts";
 import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
-import type { HandlerEdit, Recording } from "./incremental/replay.ts";
+import type { HandlerEdit, Recording } from "./incremental/recording.ts";
 import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { IrFunction, Slot } from "./ir/ir.ts";

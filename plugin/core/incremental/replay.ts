@@ -20,46 +20,10 @@ import { contains, isSameSpan, keyOf, type Span } from "../../model/span.ts";
 import type { HandlerDeclaration, RoleDeclaration } from "../declarations.ts";
 import { isEditedKey } from "../domain/heap.ts";
 import { resultsOf, type Analysed } from "../interpreter/results.ts";
-import type { IrFunction } from "../ir/ir.ts";
 import type { Activation, Instance, ProgramContext } from "../memory/activation.ts";
 import { separateEdited, type EditedCode } from "./editedCode.ts";
+import type { EarlierAnalysis, HandlerEdit, RecordedStep } from "./recording.ts";
 import { ReplayMismatch, Reference, StateDiffer, type ObjectUpdate } from "./stateDiffer.ts";
-
-/** The handler of a role that the author is editing. */
-export interface HandlerEdit {
-  /** The name of its method. */
-  readonly name: string;
-  readonly isEdited: (code: IrFunction) => boolean;
-  /** An analysis of sources that differ only in the body of that method. */
-  readonly earlier?: EarlierAnalysis | undefined;
-  /** Receives the recording of an analysis that has not been replayed, if it can be. */
-  readonly keep: (recording: Recording) => void;
-}
-
-export interface EarlierAnalysis {
-  readonly recording: Recording;
-  /** Returns undefined for a span in the edited body. */
-  readonly move: (span: Span) => Span | undefined;
-  /** Returns the result for another handler, with the spans that `move` returns. */
-  readonly results: (move: (span: Span) => Span) => ReadonlyMap<string, Analysed>;
-}
-
-/** Plain data, which retains no world. */
-export interface Recording {
-  readonly steps: readonly Step[];
-  /** New terms and objects must get other ids than those in the recorded results. */
-  readonly nextTerm: number;
-  readonly nextEditedId: number;
-}
-
-/** Its name tells what has happened, so a replay notices if it takes another course. */
-interface Step {
-  readonly name: string;
-  /** The version of the heap afterwards. */
-  readonly version: number;
-  readonly changes?: readonly ObjectUpdate[];
-  readonly code?: readonly number[];
-}
 
 /** The work of a round, each part of which may be recorded or replayed. */
 export interface Schedule {
@@ -131,7 +95,7 @@ function reachedBy({ code, differ }: Subject, runs: Iterable<Activation | undefi
 class Recorder implements Schedule {
   readonly #subject: Subject;
   /** Undefined once the analysis has turned out not to be replayable, or has ended. */
-  #steps: Step[] | undefined = [];
+  #steps: RecordedStep[] | undefined = [];
   readonly #edited;
 
   constructor(subject: Subject) {
@@ -196,7 +160,7 @@ class Recorder implements Schedule {
     }
   }
 
-  #note(name: string, details: Pick<Step, "changes" | "code"> = {}): void {
+  #note(name: string, details: Pick<RecordedStep, "changes" | "code"> = {}): void {
     this.#steps?.push({ name, version: this.#subject.world.heap.version, ...details });
   }
 }
@@ -204,7 +168,7 @@ class Recorder implements Schedule {
 class Replayer implements Schedule {
   readonly #subject: Subject;
   readonly #earlier: EarlierAnalysis;
-  readonly #steps: Iterator<Step, undefined>;
+  readonly #steps: Iterator<RecordedStep, undefined>;
   /** The spans of the edited body that the state holds, by their earlier positions. */
   readonly #editedSpans = new Map<string, Span>();
   #results: ReadonlyMap<string, Analysed> | undefined;
@@ -302,7 +266,7 @@ class Replayer implements Schedule {
     return moved;
   };
 
-  #next(name: string): Step {
+  #next(name: string): RecordedStep {
     const { value } = this.#steps.next();
     if (value?.name !== name) throw new ReplayMismatch();
     return value;

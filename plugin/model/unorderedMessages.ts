@@ -37,7 +37,8 @@ export function isAmong(type: MessageType, names: readonly string[]): boolean {
 
 export function covers(entry: UnorderedMessages, a: MessageType, b: MessageType): boolean {
   const { unordered, with: others = unordered } = entry;
-  return (isAmong(a, unordered) && isAmong(b, others)) || (isAmong(b, unordered) && isAmong(a, others));
+  const namesInOrder = isAmong(a, unordered) && isAmong(b, others);
+  return namesInOrder || (isAmong(b, unordered) && isAmong(a, others));
 }
 
 /** Two names, which may be equal, and the columns in which the two messages must differ to change places. */
@@ -66,7 +67,7 @@ function coverEdges(edges: readonly UnorderedPair["names"][]): readonly Unordere
   const names = [...neighbours.keys()].sort();
   const areAdjacent = (a: string, b: string): boolean => neighbours.get(a)?.has(b) === true;
   const cliques: string[][] = [];
-  for (const name of names.filter((one) => areAdjacent(one, one))) {
+  for (const name of names.filter((other) => areAdjacent(other, other))) {
     const clique = cliques.find((members) => members.every((member) => areAdjacent(member, name)));
     if (clique === undefined) cliques.push([name]);
     else clique.push(name);
@@ -77,7 +78,7 @@ function coverEdges(edges: readonly UnorderedPair["names"][]): readonly Unordere
   for (const name of names.toSorted((a, b) => degreeOf(b) - degreeOf(a))) {
     const others = [...(neighbours.get(name) ?? [])].sort();
     if (others.length === 0) continue;
-    const unordered = names.filter((one) => others.every((other) => areAdjacent(one, other)));
+    const unordered = names.filter((first) => others.every((other) => areAdjacent(first, other)));
     entries.push({ unordered, with: others });
     for (const a of unordered) {
       for (const b of others) {

@@ -72,7 +72,7 @@ import { findRole, movedEffects, type Protocol, type Role } from "../model/proto
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { sameTerm, type Term } from "../model/term.ts";
 import { groupPairs } from "../model/unorderedMessages.ts";
-import { describeInput, describeOutput, hasChosenKey, refuse, type Cause } from "./messageOrderRefusals.ts";
+import { describeInput, describeOutput, hasChosenKey, refuse, type CauseOfReordering } from "./messageOrderRefusals.ts";
 import { narrowestPairs, undeclaredOf, type Reordering, type Undeclared } from "./neededDeclarations.ts";
 
 interface RoleWithPlan {
@@ -122,7 +122,7 @@ function* findUndeclared(
   protocol: Protocol,
   plan: RequestedPlan,
   components: readonly Component[],
-): Generator<Undeclared<Cause>> {
+): Generator<Undeclared<CauseOfReordering>> {
   const role = findRole(protocol, plan.role);
   if (role === undefined || plan.isUnordered === true) return;
   if (components.length === 1 && components[0]?.partitioning === undefined) return;
@@ -151,12 +151,12 @@ function findOrderedSender(
   return common.find((sender) => !isByState || findRole(protocol, sender)?.external !== true);
 }
 
-function* checkInputs(planned: RoleWithPlan): Generator<Reordering<Cause>> {
+function* checkInputs(planned: RoleWithPlan): Generator<Reordering<CauseOfReordering>> {
   const { protocol, role } = planned;
   for (const pair of pairsOf(inputsOf(protocol, role))) {
     const sender = findOrderedSender(protocol, pair);
     if (sender === undefined) continue;
-    const causeGiven = (given: Equalities): Cause | undefined => {
+    const causeGiven = (given: Equalities): CauseOfReordering | undefined => {
       const known = [...SAME_SENDER, ...given];
       const found = forkInFront(planned, pair, known) ?? forkAtEntry(planned, pair, known);
       if (found === undefined) return undefined;
@@ -222,16 +222,17 @@ function isWrittenDownstream(role: Role, components: readonly Component[], field
 }
 
 /** Checks sends such as `for (const user of this.waiting.keys()) this.hall.admit({ user })`. */
-function* checkLoops(planned: RoleWithPlan): Generator<Reordering<Cause>> {
+function* checkLoops(planned: RoleWithPlan): Generator<Reordering<CauseOfReordering>> {
   const { protocol, role } = planned;
   for (const handler of role.handlers) {
     const sends = outputsOf(protocol, { handler }).flatMap((output) => sendInLoop(planned, output) ?? []);
     for (const [first, second] of pairsOf(sends)) {
       const { output, request, loop, isDivided } = first;
       const isSameLoop = loop !== undefined && second.loop !== undefined && sameTerm(loop.key, second.loop.key);
+      const areUnrelated = !isSameLoop || output.receiver !== second.output.receiver;
       // Two sends that every partition performs are left to checkOutputs.
-      if (first !== second && (isDivided || !isSameLoop || output.receiver !== second.output.receiver)) continue;
-      const causeGiven = (given: Equalities): Cause | undefined => {
+      if (first !== second && (isDivided || areUnrelated)) continue;
+      const causeGiven = (given: Equalities): CauseOfReordering | undefined => {
         for (const conflict of conflictsOfOutputs(protocol, [output, second.output])) {
           const needsSameEntry = loop !== undefined && areEqual(loop.key, loop.key, [...conflict.equalities, ...given]);
           if (!needsSameEntry) return { kind: "loop", request, output, field: loop?.field, isDivided, conflict };
@@ -279,7 +280,7 @@ interface RoutedOutput {
   readonly path: readonly Hop[];
 }
 
-function* checkOutputs(planned: RoleWithPlan): Generator<Reordering<Cause>> {
+function* checkOutputs(planned: RoleWithPlan): Generator<Reordering<CauseOfReordering>> {
   const { protocol, role, components } = planned;
   const routed = role.handlers
     .flatMap((handler) => outputsOf(protocol, { handler }))
@@ -290,7 +291,7 @@ function* checkOutputs(planned: RoleWithPlan): Generator<Reordering<Cause>> {
   for (const [first, second] of pairsOf(routed)) {
     const { receiver } = first.output;
     if (second.output.receiver !== receiver) continue;
-    const causeGiven = (given: Equalities): Cause | undefined => {
+    const causeGiven = (given: Equalities): CauseOfReordering | undefined => {
       for (const condition of conditionsOfOrder(role, first, second)) {
         const found = forkOfOutputs(planned, first, second, [...condition, ...given]);
         if (found === undefined) continue;

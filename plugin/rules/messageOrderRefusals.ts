@@ -27,7 +27,7 @@ interface Message {
   readonly span: Span;
 }
 
-export type Cause = ForkedPaths | LostLoopOrder;
+export type CauseOfReordering = ForkedPaths | LostLoopOrder;
 
 interface ForkedPaths {
   readonly kind: "fork";
@@ -56,7 +56,7 @@ interface Needed {
   readonly key: readonly string[];
 }
 
-export function refuse(plan: RequestedPlan, cause: Cause, { entries, key }: Needed): Diagnostic {
+export function refuse(plan: RequestedPlan, cause: CauseOfReordering, { entries, key }: Needed): Diagnostic {
   const refusal = cause.kind === "fork" ? refuseFork(plan, cause, key) : refuseLoop(plan, cause);
   // A service has no file that could hold the declaration.
   if (plan.isService === true || entries.length === 0) return refusal;
@@ -180,13 +180,15 @@ function helpFor(plan: RequestedPlan, { fork, conflict, earlier, later }: Forked
   const name = `\`${first.component.name}\``;
   if (first.isParked === true || second.isParked === true)
     return `keep the code of ${name} with the state that it awaits.`;
-  if (observer.external && observer.isPort !== true && hasChosenKey(plan, first) && key.length > 0)
+  const isClient = observer.external && observer.isPort !== true;
+  if (isClient && hasChosenKey(plan, first) && key.length > 0)
     return `give ${name} a key with \`by\`. Only the messages for one key then keep their order.`;
   if (fork.every((hop) => hop !== undefined && rotatesAt(plan, hop))) return `give ${name} a key with \`by\`.`;
   const undivided = `do not partition ${name}.`;
   if (observer.isPort === true) return `call the port from a component that is not partitioned.`;
   const hasKeys = typeof first.at !== "string" && typeof second.at !== "string";
-  if (hasKeys && observer.external && key.length === 0 && conflict.columns !== undefined)
+  const lacksKey = key.length === 0 && conflict.columns !== undefined;
+  if (hasKeys && isClient && lacksKey)
     return `put the key of ${name} into ${earlier.name === later.name ? "the message" : "both messages, in a column of the same name"}, or ${undivided}`;
   return earlier.name === later.name ? undivided : `combine the two into one message, or ${undivided}`;
 }

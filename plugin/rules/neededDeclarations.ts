@@ -57,7 +57,7 @@ export function narrowestPairs<Cause>(
     return a < b ? [a, b] : [b, a];
   };
   const needed = new Map<Undeclared<Cause>, UnorderedPair>();
-  for (const places of Map.groupBy(all, (one) => namesOf(one).join()).values()) {
+  for (const places of Map.groupBy(all, (place) => namesOf(place).join()).values()) {
     const [first] = places;
     if (first === undefined) continue;
     const suffice = (columns: readonly string[]): boolean => places.every(({ isKeptBy }) => isKeptBy(columns));

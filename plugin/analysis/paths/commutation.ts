@@ -152,7 +152,7 @@ function* conflictsInSequence(
 }
 
 /**
- * Tests whether anyone may learn the insertion order of the collections `depth` keys below a field. Nobody does if it
+ * Tests whether any code may learn the insertion order of the collections `depth` keys below a field. None does if it
  * only decides the order of messages that commute.
  *
  * Those messages may insert into the same collection of another node. The proof may then assume what it is to show: two

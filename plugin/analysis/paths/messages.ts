@@ -213,7 +213,7 @@ export function messagesOfInput(protocol: Protocol, { handler, request }: Receiv
   if (request === undefined) return [{ handler, isReply: false, valueOf: columnTerm }];
   const valueOf = (column: string): Term | undefined => sentAs(request, columnTerm(column));
   const asked = receiversOf(protocol, handler, request).filter(isAsked);
-  return asked.map((one) => ({ handler: one, isReply: true, valueOf }));
+  return asked.map((receiver) => ({ handler: receiver, isReply: true, valueOf }));
 }
 
 export function messagesOfOutput(protocol: Protocol, output: OutgoingMessage): readonly NamedMessage[] {

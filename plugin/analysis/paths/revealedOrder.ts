@@ -56,7 +56,7 @@ function revealedBy(
   const sent: SentForEntry[] = [];
   for (const send of sendsIn(handler).filter(({ iterations = [] }) => iterations.length > 0)) {
     const { loops = [], iterations = [] } = send;
-    const outputs = outputsOf(protocol, { handler }).filter((one) => one.kind === "send" && one.send === send);
+    const outputs = outputsOf(protocol, { handler }).filter((output) => output.kind === "send" && output.send === send);
     const key = loops[0]?.variable;
     // An enclosing loop, or one without a collection, could carry the order in a way that no term shows.
     const isOverEntries = key?.of.kind === "read" && isScan(key.of.cell, scanned) && loops.length === iterations.length;

@@ -22,7 +22,7 @@ export function readNetwork({ plan, root }: OpenProject, report: Report): Reques
   const initializer = declaration.getInitializer();
   const value = initializer && withoutAssertions(initializer);
   if (Node.isArrayLiteralExpression(value)) {
-    const entries = value.getElements().flatMap((element) => readEntry(element, root, report) ?? []);
+    const entries = value.getElements().flatMap((element) => readEntry(element, root, report));
     return { entries, span: spanOf(value, root) };
   }
   const literal = value && literalOf(value);
@@ -34,10 +34,11 @@ export function readNetwork({ plan, root }: OpenProject, report: Report): Reques
   return undefined;
 }
 
-function readEntry(element: Expression, root: string, report: Report): RequestedUnordered | undefined {
-  const refuse = (message: string, help = `write it as \`${EXAMPLE}\`.`): undefined => {
+/** Returns nothing for an entry that it reports. */
+function readEntry(element: Expression, root: string, report: Report): readonly RequestedUnordered[] {
+  const refuse = (message: string, help = `write it as \`${EXAMPLE}\`.`): readonly [] => {
     report("RVN410", message, element, { label: "not a valid entry", help });
-    return undefined;
+    return [];
   };
   const literal = literalOf(element);
   if (literal.kind === "computed" || !Node.isObjectLiteralExpression(withoutAssertions(element)))
@@ -53,5 +54,6 @@ function readEntry(element: Expression, root: string, report: Report): Requested
   }
   const [unordered, others, unlessSame] = OPTIONS.map((name) => options.get(name));
   if (unordered === undefined) return refuse("an entry of `network` must name its messages in `unordered`");
-  return { unordered, ...(others && { with: others }), ...(unlessSame && { unlessSame }), span: spanOf(element, root) };
+  const span = spanOf(element, root);
+  return [{ unordered, ...(others && { with: others }), ...(unlessSame && { unlessSame }), span }];
 }

@@ -2,8 +2,8 @@ import { helpOf, isError, type Diagnostic } from "../../../plugin/diagnostics/di
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
-/** Each mistake of a first draft: the code that refuses it, the text that an error marks, and its correction. */
-const MISTAKES = [
+/** Each bug of a first draft: the code that refuses it, the text that an error marks, and its correction. */
+const BUGS = [
   ["RVN108", "nextTicket++", "(this.tickets.get(m.user) ?? 0) + 1"],
   ["RVN102", "process.pid", "Date.now()"],
   ["RVN303", "this.stock.get(m.other)", "this.stock.get(m.item)"],
@@ -61,13 +61,13 @@ function errorsOf(files: { readonly [path: string]: string }): readonly Diagnost
   return compileProject(openInMemory(files), { typeCheckOutput: false }).diagnostics.filter(isError);
 }
 
-it("reports the six mistakes of a draft in its first check, and accepts the corrected draft in its second", () => {
+it("reports the six bugs of a draft in its first check, and accepts the corrected draft in its second", () => {
   expect(
     errorsOf(DRAFT)
       .map(({ code }) => code)
       .sort(),
-  ).toEqual(MISTAKES.map(([code]) => code).sort());
-  const correct = (text: string): string => MISTAKES.reduce((all, [, wrong, right]) => all.replace(wrong, right), text);
+  ).toEqual(BUGS.map(([code]) => code).sort());
+  const correct = (text: string): string => BUGS.reduce((all, [, wrong, right]) => all.replace(wrong, right), text);
   const corrected = Object.fromEntries(Object.entries(DRAFT).map(([path, text]) => [path, correct(text)]));
   expect(errorsOf(corrected)).toEqual([]);
 });

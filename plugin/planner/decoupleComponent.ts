@@ -11,7 +11,7 @@ import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment 
 import { decideStep, type DecidedStep } from "./decideStep.ts";
 import { nameForwards, toOtherComponent, type ComponentDraft } from "./draft.ts";
 import { forceStep } from "./forceSteps.ts";
-import { inferSplits, type RequestedSplit } from "./inferSplits.ts";
+import { inferSplits, type RequestedSplit, type SplitCandidates } from "./inferSplits.ts";
 import type { ResolvedComponent } from "./resolveMoves.ts";
 import { partitionComponent } from "./partitionComponent.ts";
 
@@ -46,8 +46,8 @@ export function decoupleComponent(
     left: before.flatMap(({ left }) => left),
   };
   const inSequence = drafts.some(({ forwarded }) => forwarded.some(({ channel }) => channel !== undefined));
-  const { all, likely } = inferSplits(protocol, role, move);
-  const candidates = all
+  const splits = inferSplits(protocol, role, move);
+  const candidates = splits.all
     // Earlier steps proved their stateful forwards for the planned entry points, so relaying is no longer an option.
     .filter(
       (step) => !inSequence || taken.every(({ handler }) => step.handlers.some((moved) => moved.handler === handler)),
@@ -56,7 +56,7 @@ export function decoupleComponent(
   const divided = candidates
     .filter((step) => request.into !== undefined && step.handlers.length === 0 && movesState(step))
     .map((step) => ({ ...step, dividesByKey: true }));
-  const { chosen = closest(likely, candidates, choose), narrowest } = firstProved([...candidates, ...divided], choose);
+  const { chosen = closest(splits, candidates, choose), narrowest } = firstProved([...candidates, ...divided], choose);
   const { step, decided } = chosen;
   if (decided.diagnostics.length > 0) {
     const slices = force ? forceStep(step) : [];
@@ -176,17 +176,20 @@ function firstProved(
 
 /** Selects the refusal to show. A handler that the plan does not name may bring refusals along that a relay would avoid. */
 function closest(
-  likely: DecouplingStep,
+  { likely, undivided }: SplitCandidates,
   candidates: readonly DecouplingStep[],
   choose: (candidate: DecouplingStep) => Choice,
 ): Choice {
   const narrower = candidates.filter(({ handlers }) => handlers.length < likely.handlers.length);
-  return narrower
+  const fewest = narrower
     .map(choose)
     .reduce(
       (best, next) => (next.decided.diagnostics.length < best.decided.diagnostics.length ? next : best),
       choose(likely),
     );
+  // That a handler cannot be divided says nothing about the state which both components need.
+  const isInseparable = fewest.decided.diagnostics.some(({ code }) => code === "RVN212");
+  return isInseparable && undivided !== undefined ? choose(undivided) : fewest;
 }
 
 function decideCandidate(

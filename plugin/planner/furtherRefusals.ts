@@ -105,7 +105,7 @@ function isIndependent(role: Role, refusal: Diagnostic, earlier: Diagnostic): bo
 function subjectOf(role: Role, refusal: Diagnostic): "handler" | "field" | "either" {
   switch (refusal.code) {
     case "RVN302":
-      return refusal.step === undefined ? "handler" : "field";
+      return refusal.step === undefined && !fetchesReplacedObject(role, refusal) ? "handler" : "field";
     case "RVN303":
       return fieldsOf(role, refusal).size === 1 ? "handler" : "either";
     case "RVN305":
@@ -113,6 +113,14 @@ function subjectOf(role: Role, refusal: Diagnostic): "handler" | "field" | "eith
     default:
       return ["RVN310", "RVN334", "RVN335", "RVN337", "RVN338"].includes(refusal.code) ? "handler" : "field";
   }
+}
+
+/** Such a read is only refused because another handler replaces the object. */
+function fetchesReplacedObject({ handlers }: Role, { span }: Diagnostic): boolean {
+  const reads = handlers.flatMap(({ body }) =>
+    body === undefined ? [] : [body, ...body.effects].flatMap((part) => part.reads),
+  );
+  return reads.some((read) => read.onlyLocates === true && contains(span, read.span));
 }
 
 function fieldsOf(role: Role, refusal: Diagnostic): ReadonlySet<string> {

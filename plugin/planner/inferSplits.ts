@@ -25,6 +25,8 @@ export interface SplitCandidates {
   readonly all: readonly DecouplingStep[];
   /** The candidate that the author most likely meant. Its refusal is reported if no candidate is proved. */
   readonly likely: DecouplingStep;
+  /** The move of whole handlers, if `likely` divides them although the plan does not suggest that. */
+  readonly undivided?: DecouplingStep;
 }
 
 export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit): SplitCandidates {
@@ -41,8 +43,13 @@ export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit
       step.hold === undefined &&
       step.fragments.some(({ effects }) => effects.length === 0),
   );
-  const likely = sequenced ?? all.find((step) => step.returned.length === 0) ?? all[0] ?? plain;
-  return { all: all.length === 0 ? [plain] : all, likely };
+  const intended = sequenced ?? all.find((step) => step.returned.length === 0);
+  const isGuessed = intended === undefined && move.fields.length === 0;
+  return {
+    all: all.length === 0 ? [plain] : all,
+    likely: intended ?? all[0] ?? plain,
+    ...(isGuessed && { undivided: plain }),
+  };
 }
 
 /** Returns the step that moves whole handlers, as if they shared no state. */

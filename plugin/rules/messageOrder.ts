@@ -225,7 +225,7 @@ function isWrittenDownstream(role: Role, components: readonly Component[], field
 function* checkLoops(planned: RoleWithPlan): Generator<Reordering<CauseOfReordering>> {
   const { protocol, role } = planned;
   for (const handler of role.handlers) {
-    const sends = outputsOf(protocol, { handler }).flatMap((output) => sendInLoop(planned, output) ?? []);
+    const sends = outputsOf(protocol, { handler }).flatMap((output) => sendInLoops(planned, output));
     for (const [first, second] of pairsOf(sends)) {
       const { output, request, loop, isDivided } = first;
       const isSameLoop = loop !== undefined && second.loop !== undefined && sameTerm(loop.key, second.loop.key);
@@ -251,19 +251,19 @@ interface SendInLoop {
   readonly isDivided: boolean;
 }
 
-/** Describes an output that a loop sends in an order which the partitioning has lost. */
-function sendInLoop({ protocol, plan, components }: RoleWithPlan, output: OutgoingMessage): SendInLoop | undefined {
-  if (output.kind !== "send" || orderingOfOutput(protocol, output) === "none") return undefined;
+/** Describes an output once for each enclosing loop whose order the partitioning has lost. */
+function sendInLoops({ protocol, plan, components }: RoleWithPlan, output: OutgoingMessage): readonly SendInLoop[] {
+  if (output.kind !== "send" || orderingOfOutput(protocol, output) === "none") return [];
   const component = pathsOf(components, output)[0]?.at(-1)?.component;
   const request = plan.components.find(({ name }) => name === component?.name);
-  if (component === undefined || request === undefined || request.order !== undefined) return undefined;
+  if (component === undefined || request === undefined || request.order !== undefined) return [];
   const forward = component.forwards.find(
     ({ effects, handler }) => handler === output.handler.name && effects.includes(output.send.id),
   );
   // Partitions that each sort their own entries still send in no common order.
   const isDivided = sendsForEachEntry(component, output, forward);
-  const loop = loopsOverEntries(component, output.send).find(({ isSorted }) => isDivided || !isSorted);
-  return loop === undefined && !isDivided ? undefined : { output, request, loop, isDivided };
+  const lost = loopsOverEntries(component, output.send).filter(({ isSorted }) => isDivided || !isSorted);
+  return (lost.length === 0 && isDivided ? [undefined] : lost).map((loop) => ({ output, request, loop, isDivided }));
 }
 
 function messagesOfOutputs(

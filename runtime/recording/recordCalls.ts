@@ -76,7 +76,7 @@ const recordClass: CallRecorder["recordClass"] = (target, role) => {
     wrap(target.prototype as Record<string, unknown>, method, parameters, instanceOf);
   const recorded = new Proxy(target, {
     construct(_, args, newTarget) {
-      const instance = addInstance(role, args);
+      const instance = addInstance(role, withoutHandles(args, signatures.parameters));
       if (first?.test !== instance?.test) first = instance;
       if (instance === undefined) return Reflect.construct(target, args, newTarget) as object;
       const object = Reflect.construct(target, observing(args, signatures.parameters, instance), newTarget) as object;
@@ -90,7 +90,7 @@ const recordClass: CallRecorder["recordClass"] = (target, role) => {
 
 const recordService: CallRecorder["recordService"] = (methods, role, args) => {
   const signatures = signaturesByRole.get(role);
-  const instance = signatures && addInstance(role, args);
+  const instance = signatures && addInstance(role, withoutHandles(args, signatures.parameters));
   for (const [method, parameters] of Object.entries(signatures?.methods ?? {}))
     wrap(methods as Record<string, unknown>, method, parameters, () => instance);
 };
@@ -109,7 +109,12 @@ function wrap(
     if (instance === undefined) return original.apply(this, args);
     const observed = observing(args, parameters, instance);
     if (instance.isRunning) return original.apply(this, observed);
-    const returned = recordCall(instance, method, args.slice(0, parameters.length), args[parameters.length]);
+    const returned = recordCall(
+      instance,
+      method,
+      withoutHandles(args.slice(0, parameters.length), parameters),
+      args[parameters.length],
+    );
     instance.isRunning = true;
     try {
       const result = original.apply(this, observed);
@@ -134,6 +139,11 @@ function recordCall({ test, index }: Instance, method: string, args: readonly un
     recorder?.write({ kind: "returned", test: test.id, call, ids: idsIn(result) });
     return result;
   };
+}
+
+/** A replay makes its own handles, and the fields of a real one may hold its credentials. */
+function withoutHandles(args: readonly unknown[], parameters: readonly PlainParameter[]): readonly unknown[] {
+  return args.map((value, index) => (parameters[index]?.handle === undefined ? value : undefined));
 }
 
 /** Replaces each handle that can answer, such as a database, by one that records the answers. */

@@ -1,6 +1,6 @@
 /**
- * Converts recorded values to JSON and back. Records, collections and strings stay readable, so that an author or a
- * scanner can find a secret before the recording is committed.
+ * Converts recorded values to JSON and back. Records, collections and strings stay readable, so that an author can
+ * see what a recording holds.
  *
  *     { id: "a", tags: new Set(["x"]) }   // { "id": "a", "tags": { "$": "set", "of": ["x"] } }
  */
@@ -13,7 +13,7 @@ const MOST_BYTES = 65_536;
 
 const UNDEFINED = { $: "undefined" };
 
-/** Encodes a copy, in which an instance is a record. A value that cannot be copied, such as a handle, is undefined. */
+/** Encodes a copy, in which an instance is a record. A value that cannot be copied is undefined. */
 export function encodeValue(value: unknown): Json {
   try {
     const bytes = serialize(value);

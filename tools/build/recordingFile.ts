@@ -1,9 +1,9 @@
 /**
- * The file in which `riven verify -- COMMAND` keeps the recorded tests of a folder. It lies beside the sources, so that a
- * fresh checkout builds with the same calls.
+ * The file in which `riven verify -- COMMAND` keeps the recorded tests of a folder. The calls may hold keys and
+ * rows of a database, so its folder hides itself from git and npm.
  */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Json } from "../../decorators/schema.ts";
 import {
   decodeValue,
@@ -15,7 +15,7 @@ import {
 import { errorText } from "../errorText.ts";
 import { asBoolean, asString, listOf, type Parser, recordOf, wholeNumber } from "../verify/counterexample/parsers.ts";
 
-export const RECORDING_FILE = "riven.recording.json";
+export const RECORDING_FILE = "riven-recording/calls.json";
 
 const FORMAT = 1;
 /** Further tests are kept only if they complete another handler. */
@@ -35,12 +35,11 @@ export function readRecordingFile(folder: string): {
   }
 }
 
-/** Replaces the recording, and returns its text. */
-export function writeRecordingFile(folder: string, tests: readonly TestRecording[]): string {
-  const text = `${JSON.stringify({ format: FORMAT, tests }, undefined, 2)}\n`;
-  // The calls may hold keys and other secrets.
-  writeFileSync(join(folder, RECORDING_FILE), text, { mode: 0o600 });
-  return text;
+export function writeRecordingFile(folder: string, tests: readonly TestRecording[]): void {
+  const path = join(folder, RECORDING_FILE);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(join(dirname(path), ".gitignore"), "*\n");
+  writeFileSync(path, `${JSON.stringify({ format: FORMAT, tests }, undefined, 2)}\n`, { mode: 0o600 });
 }
 
 /** Selects a few tests that together complete every handler which any test has completed. */

@@ -249,6 +249,15 @@ it.each<Case>([
   ["a loan", { server: borrowed(forEachRow("this.mirror.set({ key: value, value });")) }, LOAN],
   ["a callback", { server: borrowed("this.rows.forEach((value) => this.mirror.set({ key: value, value }));") }, LOAN],
   [
+    "an inner loop, although the outer one sends for different keys",
+    {
+      server: `private readonly hosts = new Set<number>();
+        @Ask() host(m: Row): void { if (!this.rows.has(m.key)) this.hosts.add(m.key); }
+        ${borrowed("for (const key of this.rows.keys()) for (const value of this.hosts) this.mirror.set({ key, value });")}`,
+    },
+    LOAN,
+  ],
+  [
     "a copy of the keys",
     { server: borrowed("for (const value of [...this.rows.keys()]) this.mirror.set({ key: 0, value });") },
     LOAN,

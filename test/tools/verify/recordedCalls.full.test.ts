@@ -78,6 +78,14 @@ const cwd = writeTemporaryProject(
     await client.at(Bank, "bank-1").pay("alice", opened.payload.token, 3);
     await running.stop();`,
     "ledger/ledger.ts": ledger(CHECKSUM).replace("SIZE", "1"),
+    "logins/logins.ts": `import { Ask, Service } from "riven";
+    @Service() export class Logins {
+      constructor(private readonly db: { find(id: string): Promise<string> }) {}
+      @Ask() greet(user: string, socket: { send(text: string): void }): Promise<string> { socket.send(user); return this.db.find(user); }
+    }`,
+    "logins.ts": `import { Logins } from "./logins/logins.ts";
+    class Remote { url = "db://ada:hunter2@db"; send() {} async find(id: string) { return id; } }
+    await new Logins(new Remote()).greet("ann", new Remote());`,
     "ledger.ts": `import { Ledger } from "./ledger/ledger.ts";
     for (const iban of ["DE00000001", "DE77000002"]) {
       const ledger = new Ledger();
@@ -109,16 +117,16 @@ describe("a role", () => {
   it("completes with the recorded key, proofs and tokens", async () => {
     const { exitCode, text } = await run("verify", "bank", "--", process.execPath, "bank.ts");
     expect(text).toMatch(/Recorded 4 calls[^]*\. verified: \d+ runs with generated clients and recorded calls/);
-    expect(exitCode).toBe(0);
+    expect([exitCode, readFileSync(join(cwd, "bank/riven-recording/.gitignore"), "utf8")]).toEqual([0, "*\n"]);
   });
 
   itNightly("reports a recording that no longer fits, or is damaged", async () => {
-    const file = join(cwd, "bank/riven.recording.json");
+    const file = join(cwd, "bank/riven-recording/calls.json");
     const recording = readFileSync(file, "utf8");
     writeFileSync(file, recording.replace('"account": "alice"', '"account": 7'));
     expect((await run("build", "bank")).text).toMatch(/no longer fit[^]*`Bank.open`: payload.account is 7/);
     writeFileSync(file, recording.slice(0, 100));
-    expect((await run("build", "bank")).text).toMatch(/`riven.recording.json` is damaged[^]*never completed/);
+    expect((await run("build", "bank")).text).toMatch(/`riven-recording\/calls.json` is damaged[^]*never completed/);
     writeFileSync(file, recording);
   });
 
@@ -140,6 +148,12 @@ itNightly("records an asynchronous, durable role under `start`", async () => {
   expect(text).toMatch(/Recorded 2 calls[^]*\. verified: /);
 });
 
+itNightly("records no field of a handle", async () => {
+  await run("verify", "logins", "--", process.execPath, "logins.ts");
+  const recording = readFileSync(join(cwd, "logins/riven-recording/calls.json"), "utf8");
+  expect([recording.includes("ann"), recording.includes("hunter2")]).toEqual([true, false]);
+});
+
 describe("a durable service", () => {
   itNightly("completes with the recorded checksums and secrets", async () => {
     expect((await run("build", "ledger")).text).toMatch(/not verified: Ledger.\w+ and Ledger.\w+ never completed/);
@@ -153,9 +167,9 @@ describe("a durable service", () => {
       await using ledger = await service(Ledger, { data: "ledger-data" });
       for (const iban of ["DE00000001", "DE77000002"]) await ledger.count(iban, await ledger.open(iban));`;
     writeFileSync(join(cwd, "threads.ts"), script);
-    const recording = readFileSync(join(cwd, "ledger/riven.recording.json"));
+    const recording = readFileSync(join(cwd, "ledger/riven-recording/calls.json"));
     const { text } = await run("verify", "ledger", "--", process.execPath, "threads.ts");
-    writeFileSync(join(cwd, "ledger/riven.recording.json"), recording);
+    writeFileSync(join(cwd, "ledger/riven-recording/calls.json"), recording);
     expect(text).toMatch(/Recorded 4 calls[^]*\. verified: /);
   });
 

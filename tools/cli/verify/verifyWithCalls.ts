@@ -64,13 +64,12 @@ export async function recordAndVerify(
     return { text: wrap(`not tested: ${line} ${why}.`), result: { tests: [] }, failed: true };
   }
   const kept = selectTests(tests);
-  const text = explainWriteErrors(io.cwd, () => writeRecordingFile(compiled.folder, kept));
+  explainWriteErrors(io.cwd, () => writeRecordingFile(compiled.folder, kept));
   const calls = (some: readonly TestRecording[]): number => total(some, (test) => test.calls.length);
   const file = displayPath(join(compiled.folder, RECORDING_FILE), io.cwd);
   const summary = [
     `Recorded ${count(calls(tests), "call")}, and kept ${String(calls(kept))} for later builds in ${file}.`,
-    "That file has their arguments. Commit it for CI, unless they include a secret.",
-    ...secretsIn(text).map((name) => `warning: ${file} contains the value of the environment variable ${name}.`),
+    "Git ignores that file, because it has their arguments and the answers of handles. Run this command in CI too.",
   ];
   const outcomes = [
     ...(jobForOutput(compiled) === undefined ? [] : [verifyRewrite(compiled, context)]),
@@ -105,15 +104,4 @@ function verifyRewrite(compiled: CompileResult, context: Context): Outcome {
   const { text, result } = describeVerification(verified, context);
   const failed = diagnostics.some(isError) || report?.runs === 0 || completesNothing(report?.reach);
   return { diagnostics, root: compiled.root, text, result: { verification: result }, failed };
-}
-
-/** A shorter value could be in the text by chance. */
-const SHORTEST_SECRET = 8;
-
-/** Lists the environment variables that seem to hold a secret, and whose values are in a text. */
-function secretsIn(text: string): readonly string[] {
-  return Object.entries(process.env)
-    .filter(([name, value = ""]) => /SECRET|TOKEN|PASSW|KEY|CREDENTIAL/i.test(name) && value.length >= SHORTEST_SECRET)
-    .filter(([, value]) => text.includes(JSON.stringify(value).slice(1, -1)))
-    .map(([name]) => name);
 }

@@ -105,8 +105,11 @@ function compare(run: SimulatedRun, original: Deployment): RunOutcome {
     return { run, problem: undefined, caveat: { kind: "runaway", handler, summary }, ranAway: true };
   }
   // A runaway may stop its instance, after which the run says nothing unless the original has ended that activation.
-  if (ranAway && problem !== undefined && !replayed.some(([activation]) => activation === inRewritten))
-    return { run: undefined, problem: undefined, ranAway };
+  // It cannot have caused a mismatch of an earlier activation, at which the replay has ended.
+  const positionOf = (activation: unknown): number => run.activations.findIndex((other) => other === activation);
+  const isEarlier = problem?.kind === "replay mismatch" && positionOf(replayed.at(-1)?.[0]) < positionOf(inRewritten);
+  const isUnexplained = !isEarlier && !replayed.some(([activation]) => activation === inRewritten);
+  if (ranAway && problem !== undefined && isUnexplained) return { run: undefined, problem: undefined, ranAway };
   if (isGenerated && problem?.kind === "assumption") {
     const caveat = { kind: "assumption", handler: problem.handler ?? "", summary: problem.summary } as const;
     return { run, problem: undefined, caveat, ranAway };

@@ -105,7 +105,7 @@ function isIndependent(role: Role, refusal: Diagnostic, earlier: Diagnostic): bo
 function subjectOf(role: Role, refusal: Diagnostic): "handler" | "field" | "either" {
   switch (refusal.code) {
     case "RVN302":
-      return refusal.step === undefined && !fetchesReplacedObject(role, refusal) ? "handler" : "field";
+      return refusal.step === undefined && !assignsField(role, refusal) ? "handler" : "field";
     case "RVN303":
       return fieldsOf(role, refusal).size === 1 ? "handler" : "either";
     case "RVN305":
@@ -115,12 +115,12 @@ function subjectOf(role: Role, refusal: Diagnostic): "handler" | "field" | "eith
   }
 }
 
-/** Such a read is only refused because another handler replaces the object. */
-function fetchesReplacedObject({ handlers }: Role, { span }: Diagnostic): boolean {
-  const reads = handlers.flatMap(({ body }) =>
-    body === undefined ? [] : [body, ...body.effects].flatMap((part) => part.reads),
+/** Every use of an object that a handler replaces reads the whole field. */
+function assignsField(role: Role, { span }: Diagnostic): boolean {
+  const accesses = role.handlers.flatMap(({ name }) => accessesBy(role, name));
+  return accesses.some(
+    (access) => access.write === "set" && access.cell.keys.length === 0 && contains(span, access.span),
   );
-  return reads.some((read) => read.onlyLocates === true && contains(span, read.span));
 }
 
 function fieldsOf(role: Role, refusal: Diagnostic): ReadonlySet<string> {

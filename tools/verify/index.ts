@@ -2,7 +2,8 @@
 export { verifySystem } from "./campaign/verifySystem.ts";
 export type { VerifyOptions } from "./campaign/verifyOptions.ts";
 export type { Reach, Rejected } from "./reach.ts";
-export { generateWorkload, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";
+export type { WorkloadName } from "./campaign/workloadNames.ts";
+export { generateWorkload, workloadsOf, type Workload } from "./campaign/workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
   replay,

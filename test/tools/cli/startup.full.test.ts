@@ -24,7 +24,13 @@ it("prints the help without loading the compiler, the runtime or any command", (
   expect(loaded.length).toBeLessThanOrEqual(13);
 });
 
-it.each(["check", "explain", "build"])("runs %s without loading the runtime", (command) => {
+it("runs build with only the runtime's reader and validator of recorded calls", () => {
+  const loaded = loadedWith("tools/cli/commands/build.ts").filter((path) => path.startsWith("runtime/"));
+  expect(loaded.filter((path) => !/^runtime\/(recording|schema|state|wire)\//.test(path))).toEqual([]);
+  expect(loaded.length).toBeLessThanOrEqual(20);
+});
+
+it.each(["check", "explain"])("runs %s without loading the runtime", (command) => {
   const loaded = loadedWith(`tools/cli/commands/${command}.ts`);
   expect(loaded.filter((path) => path.startsWith("runtime/")).length).toBeLessThanOrEqual(1);
 });

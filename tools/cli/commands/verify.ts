@@ -15,7 +15,7 @@ import {
   MAX_STEPS,
 } from "../../verify/campaign/campaign.ts";
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
-import { isRecorded, isWorkloadName } from "../../verify/campaign/workloads.ts";
+import { isRecorded, isWorkloadName } from "../../verify/campaign/workloadNames.ts";
 import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
 import { describeKind } from "../../verify/counterexample/observation/headline.ts";
 import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";

@@ -1,7 +1,7 @@
 import type { VerifiedOutput } from "../../build/verifyOutput.ts";
 import { type Colours, count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
-import { isRecorded } from "../../verify/campaign/workloads.ts";
+import { isRecorded } from "../../verify/campaign/workloadNames.ts";
 import type { Context } from "../context.ts";
 import { describeFailing, gradeOf, renderGaps } from "./renderReach.ts";
 

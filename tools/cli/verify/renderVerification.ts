@@ -2,7 +2,7 @@
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import { total } from "../../collections.ts";
 import type { Totals, VerifiedStage } from "../../verify/campaign/campaign.ts";
-import { isRecorded } from "../../verify/campaign/workloads.ts";
+import { isRecorded } from "../../verify/campaign/workloadNames.ts";
 import { completesNothing, howToComplete } from "../../verify/completion.ts";
 import { comparedRuns, printHeadline } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";

@@ -4,7 +4,8 @@ import { type Reach, mergeReach } from "../reach.ts";
 import { type Verification, type Caveat, comparedRuns, distinctCaveats } from "../verdict.ts";
 import type { VerifyOptions } from "./verifyOptions.ts";
 import { verifySystem } from "./verifySystem.ts";
-import { type WorkloadName, type Workload, skipsInvariants } from "./workloads.ts";
+import type { WorkloadName } from "./workloadNames.ts";
+import { type Workload, skipsInvariants } from "./workloads.ts";
 
 /** A series of runs of one workload. */
 export interface Stage {

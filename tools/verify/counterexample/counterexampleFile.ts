@@ -2,7 +2,7 @@
 import { errorText } from "../../errorText.ts";
 import type { Choices, FaultOptions } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
-import { isWorkloadName, type WorkloadName } from "../campaign/workloads.ts";
+import { isWorkloadName, type WorkloadName } from "../campaign/workloadNames.ts";
 import type { Counterexample } from "./counterexample.ts";
 import { asBoolean, asObject, asString, expecting, listOf, oneOf, recordOf, wholeNumber } from "./parsers.ts";
 import type { RunSetup } from "./recordedRun.ts";

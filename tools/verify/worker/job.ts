@@ -3,7 +3,7 @@ import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import type { Totals } from "../campaign/campaign.ts";
 import type { Diagram } from "../counterexample/diagram/diagram.ts";
 import type { Headline, Problem } from "../verdict.ts";
-import type { WorkloadName } from "../campaign/workloads.ts";
+import type { WorkloadName } from "../campaign/workloadNames.ts";
 import type { UnstableRoute } from "./routingStability.ts";
 
 /** All paths are absolute. */

@@ -12,7 +12,8 @@ import type { Diagram, Panel } from "../counterexample/diagram/diagram.ts";
 import { excerptOf } from "../counterexample/diagram/excerpt.ts";
 import { describeKind } from "../counterexample/observation/headline.ts";
 import type { Violation } from "../verdict.ts";
-import { findStartFailure, isRecorded, type Workload, type WorkloadName } from "../campaign/workloads.ts";
+import { isRecorded, type WorkloadName } from "../campaign/workloadNames.ts";
+import { findStartFailure, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
 
 /** The budget is shared in these proportions. Faults make runs long, and few wrong rewrites need them. */

@@ -171,7 +171,8 @@ describe("slices with state", () => {
 
   it.each<readonly [string, string]>([
     ["throws", `{ this.epoch += 1; this.log.get(m.n)!.acks.push(from.id); }`],
-    ["assigns", `{ const size = this.votes.set(m.id, new Set()).size; this.epoch += size; }`],
+    ["unmovable", `{ const size = this.votes.set(m.id, new Set()).size; this.epoch += size; }`],
+    ["assigns", `{ let size = 0; size += this.votes.set(m.id, new Set()).size; this.epoch += size; }`],
     ["owned-name", `{ const size = this.votes.size; this.epoch += size; from.decided({ id: m.id, n: size }); }`],
     [
       "stored-copy",

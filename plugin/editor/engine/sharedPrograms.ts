@@ -13,7 +13,7 @@ import {
   type OpenResult,
 } from "../../frontend/project/openProject.ts";
 import { findModule, isProtocolFile, PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
-import { Workspace } from "../../frontend/project/workspace.ts";
+import { Workspace, type WorkspacePackages } from "../../frontend/project/workspace.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { configurationOf, locateApplication, openApplication } from "../../frontend/inPlace/application.ts";
 import { findAheadModules, seemsToImportAhead } from "../../loader/findAheadModules.ts";
@@ -69,11 +69,17 @@ export class SharedPrograms {
     if ("diagnostics" in located) return located;
 
     // The protocols of the same configuration should not pay for all of its files.
-    return { project: openApplication(located, this.#workspaceFor(`${configuration} as a whole`, located)) };
+    return {
+      project: openApplication(located, this.#workspaceFor(`${configuration} as a whole`, located, "declarations")),
+    };
   }
 
-  #workspaceFor(key: string, { options, root }: Pick<LocatedProtocol, "options" | "root">): Workspace {
-    return cached(this.#workspaces, key, () => new Workspace(withTypesOfRiven(options, root), this.#unsaved));
+  #workspaceFor(
+    key: string,
+    { options, root }: Pick<LocatedProtocol, "options" | "root">,
+    packages?: WorkspacePackages,
+  ): Workspace {
+    return cached(this.#workspaces, key, () => new Workspace(withTypesOfRiven(options, root), this.#unsaved, packages));
   }
 
   /** Returns the text that the programs have for a file. It may be older than the text on disk. */

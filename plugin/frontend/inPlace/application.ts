@@ -55,7 +55,7 @@ function withSlashes(path: string): string {
 
 export function openApplication(
   { root, options, files }: LocatedApplication,
-  workspace: Workspace = new Workspace(options),
+  workspace: Workspace = new Workspace(options, undefined, "declarations"),
 ): OpenProject {
   // ts-morph would wrap each file that is listed as a source.
   return workspace.open({ root, folder: root, files: [], plan: undefined }, files);

@@ -13,6 +13,12 @@ import type { OpenProject } from "./project.ts";
 /** File contents by absolute path. */
 type Texts = ReadonlyMap<string, string>;
 
+/**
+ * What stands for a compiled package of the workspace. Code in place takes its declarations, because the rewrite would
+ * edit sources that never run.
+ */
+export type WorkspacePackages = "sources" | "declarations";
+
 /** The sources of one tsconfig.json, and their current program. */
 export class Workspace {
   readonly #options: ts.CompilerOptions;
@@ -30,11 +36,12 @@ export class Workspace {
    * @param unsaved The texts that replace those on disk, by `typeScriptPath`. The caller may change the map, and then calls
    *   `update`.
    */
-  constructor(options: ts.CompilerOptions, unsaved: Texts = new Map()) {
+  constructor(options: ts.CompilerOptions, unsaved: Texts = new Map(), packages: WorkspacePackages = "sources") {
+    const host = ts.createCompilerHost(options);
     this.#options = options;
     this.#unsaved = unsaved;
     this.#host = {
-      ...withWorkspaceSources(ts.createCompilerHost(options)),
+      ...(packages === "sources" ? withWorkspaceSources(host) : host),
       // Skip most JSDoc, as `tsc` does: comments make up about half of the declaration files.
       jsDocParsingMode: ts.JSDocParsingMode.ParseForTypeErrors,
       getDefaultLibLocation: () => libFolderInMemoryPath,

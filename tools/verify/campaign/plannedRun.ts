@@ -30,13 +30,15 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
     deploy(system, { rewritten: rewritten && saltRouting(rewritten, salt), clients, partitions }),
   );
   const original = deploy(system, { clients, schema: deployments[0]?.schema });
+  // A run with a loss or a crash says nothing about the order.
+  const testsOrder = rewritten?.routing.unordered !== undefined && faults === false;
   const common = { operations, faults, interceptor, maxSteps };
   return {
     original,
     deployment: deployments[0] ?? original,
     planRun(seed) {
       const deployment = deployments[seed % deployments.length] ?? original;
-      const hasOrderedLinks = rewritten?.routing.unordered !== undefined && seed % ORDERED_PERIOD === 0;
+      const hasOrderedLinks = testsOrder && seed % ORDERED_PERIOD === 0;
       return { ...common, deployment, hasOrderedLinks, scheduler: schedulerFor(system, seed) };
     },
   };

@@ -6,9 +6,9 @@
  * From a record, a chain of keys can reach only `Object`, `Function`, their prototypes, and the methods of those four.
  * They are compared around each activation, and a change is undone. In the application's thread, that is all.
  *
- * In a thread of Riven's own, `__proto__` is also an ordinary key while a handler runs, and the methods are frozen, which
- * leaves little to compare. A process of its own also seals the four. They are not frozen, because libraries assign
- * `Object.hasOwn` or `error.toString`.
+ * In a thread of Riven's own, `__proto__` is also an ordinary key while a handler runs. A process of its own locks the
+ * built-ins, which leaves little to compare. The methods are frozen. The four are only sealed, because libraries assign
+ * `Object.hasOwn` or `error.toString`, and freezing would make both fail.
  */
 import { ambient } from "../../decorators/ambient.ts";
 import { compileComparison } from "../state/constants/comparison.ts";
@@ -33,9 +33,8 @@ export function protectBuiltIns(): void {
   // The set grows during the iteration.
   const reached = new Set(hidesProto ? ROOTS : [...ROOTS, ...OF_VALUES]);
   for (const builtIn of reached) {
-    if (ROOTS.includes(builtIn)) {
-      if (mayLock) Object.seal(builtIn);
-    } else if (mayLock || (hidesProto && typeof builtIn === "function")) Object.freeze(builtIn);
+    if (mayLock && ROOTS.includes(builtIn)) Object.seal(builtIn);
+    else if (mayLock) Object.freeze(builtIn);
     const properties = Object.getOwnPropertyDescriptors(builtIn);
     saved.set(builtIn, { properties, prototype: Reflect.getPrototypeOf(builtIn) });
     if (OF_VALUES.includes(builtIn)) continue;

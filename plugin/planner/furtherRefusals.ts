@@ -10,6 +10,7 @@ import { findMerges } from "../analysis/borrowing/mergedNumbers.ts";
 import { accessesBy, inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { list, names } from "../analysis/quote.ts";
 import { placesOf, type Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { WriteOperation } from "../model/effect.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, overlap } from "../model/span.ts";
@@ -19,6 +20,7 @@ import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
 
 /** Each round costs one application of the plan. */
 const MAX_ROUNDS = 6;
+const ASSIGNMENTS: readonly (WriteOperation | undefined)[] = ["set", "putIfAbsent"];
 
 interface Blame {
   readonly handler: string;
@@ -118,9 +120,8 @@ function subjectOf(role: Role, refusal: Diagnostic): "handler" | "field" | "eith
 /** Every use of an object that a handler replaces reads the whole field. */
 function assignsField(role: Role, { span }: Diagnostic): boolean {
   const accesses = role.handlers.flatMap(({ name }) => accessesBy(role, name));
-  return accesses.some(
-    (access) => access.write === "set" && access.cell.keys.length === 0 && contains(span, access.span),
-  );
+  const assignments = accesses.filter(({ write, cell }) => cell.keys.length === 0 && ASSIGNMENTS.includes(write));
+  return assignments.some((access) => contains(span, access.span));
 }
 
 function fieldsOf(role: Role, refusal: Diagnostic): ReadonlySet<string> {

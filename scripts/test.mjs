@@ -4,7 +4,7 @@
  * The last line counts each test and each static check.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { availableParallelism, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { JEST, root, run } from "./lib/commands.mjs";
 import { ensureBuilt } from "./lib/ensureBuilt.mjs";
@@ -19,8 +19,6 @@ const CHECKS_OF_TIER = {
 };
 
 const SEQUENCER = ["--testSequencer", join(root, "test/support/jest/longestFirst.cjs")];
-/** Uses the core of a test that waits for a cluster or a disk. */
-const SPARE_WORKER = [`--maxWorkers=${availableParallelism() + 1}`];
 /** The number of test files whose times a whole tier prints. */
 const SLOWEST = 20;
 
@@ -32,7 +30,7 @@ function selectionOf(tier) {
     case "full":
       return ["--testMatch", "**/*.suite.ts", "**/*.isolated.full.test.ts"];
     case "push":
-      return [...SPARE_WORKER, "--testMatch", "**/*.suite.ts", "**/*.isolated.test.ts", "**/*.isolated.full.test.ts"];
+      return ["--testMatch", "**/*.suite.ts", "**/*.isolated.test.ts", "**/*.isolated.full.test.ts"];
     case "nightly":
       return ["--testMatch", "**/*.suite.ts", "**/*.isolated.*test.ts", "**/*.nightly.test.ts"];
   }

@@ -1,4 +1,4 @@
-/** What an editor keeps between two analyses of a role; see replay.ts. */
+/** The results that an editor keeps between two analyses of a role; see replay.ts. */
 import type { Span } from "../../model/span.ts";
 import type { Analysed } from "../interpreter/results.ts";
 import type { IrFunction } from "../ir/ir.ts";

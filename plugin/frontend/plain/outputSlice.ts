@@ -66,7 +66,7 @@ export function outputSlice(
     else if (!ts.isClassLike(node) && !ts.isSourceFile(node)) ts.forEachChild(node, add);
     add(search.declarationOf(node));
     for (const callee of callees.get(node) ?? []) add(callee);
-    // What is put into a local object leaves with it.
+    // A value that is stored in a local object leaves with that object.
     const locals = facts.valuesOf(node).filter((object) => object.kind !== "data" && !facts.state.has(object));
     for (const write of locals.length > 0 ? writes : [])
       if (locals.some((object) => write.objects.has(object))) operandsOf(write).forEach(add);

@@ -14,8 +14,8 @@ import type { OpenProject } from "./project.ts";
 type Texts = ReadonlyMap<string, string>;
 
 /**
- * What stands for a compiled package of the workspace. Code in place takes its declarations, because the rewrite would
- * edit sources that never run.
+ * The files from which a compiled workspace package is read. Code in place takes its declarations, because the rewrite
+ * would edit sources that never run.
  */
 export type WorkspacePackages = "sources" | "declarations";
 

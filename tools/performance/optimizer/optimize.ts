@@ -257,7 +257,7 @@ function routedCalls({ choices }: Allocation, roles: readonly ProfiledRole[]): r
 
 interface Accepted {
   readonly plan: Allocation;
-  /** What its file must declare. */
+  /** The declaration that the plan's file needs. */
   readonly unordered: readonly UnorderedMessages[];
 }
 

@@ -17,6 +17,7 @@ export interface PlainService<Value = unknown> {
   /** Those of the constructor. */
   readonly parameters: readonly PlainParameter[];
   readonly methods: { readonly [name: string]: PlainMethod };
+  readonly state?: CopiedState;
   readonly definitions: Definitions;
   /** The names of its ports. */
   readonly ports: readonly string[];
@@ -37,7 +38,7 @@ export interface PlainService<Value = unknown> {
 }
 
 /** The part of that description which a service on threads also has if it does not run plain. */
-export interface HostedLinks<Value = unknown> extends Pick<PlainService<Value>, "classes"> {
+export interface HostedLinks<Value = unknown> extends Pick<PlainService<Value>, "classes" | "state"> {
   /** The name of a sink within a record has dots. Only a thread knows `copies`, which are the components' variables. */
   readonly sinks: readonly (PlainSink<Value> & { readonly copies?: readonly TopLevel<Value>[] })[];
 }
@@ -51,12 +52,23 @@ export interface PlainMethod {
   /** Their names are distinct, but need not be the author's. None is a rest parameter. */
   readonly parameters: readonly PlainParameter[];
   readonly route: PlainRoute;
-  /** The parts of the result that may stay in the state. Their copies are frozen, because a write to them would be lost. */
-  readonly state?: StateParts;
 }
 
-/** `true` is a whole value. A list has the parts within some properties, where `null` stands for every property and element. */
-export type StateParts = true | readonly (readonly [property: string | null, parts: StateParts])[];
+/** The parts of the application's copies that may stay in the service's state. A write to them would be lost. */
+export interface CopiedState {
+  /** By method. */
+  readonly results?: PartsByName;
+  /** The arguments of `emit`, by event. */
+  readonly events?: PartsByName;
+  /** For a parameter of a method or of the `constructor`, the arguments of each method of its handle. */
+  readonly handles?: readonly { readonly member: string; readonly index: number; readonly calls: PartsByName }[];
+}
+
+/** `true` is a whole value. A list has the parts within some properties or elements. */
+export type StateParts = true | PartsByName;
+
+/** `null` stands for every name. */
+export type PartsByName = readonly (readonly [name: string | null, parts: StateParts])[];
 
 export type PlainRoute =
   /** The method uses one key, which the arguments determine. */

@@ -125,7 +125,8 @@ function withoutRoles(open: OpenProject): CompileResult {
 function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceVerdict {
   const [{ name, node }, { root }] = [declaration, open];
   const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
-  if (verdict.kind !== "proved") return { ...declared, reason: verdict.reason };
+  if (verdict.kind !== "proved")
+    return { ...declared, reason: verdict.reason, ...(verdict.state && { state: verdict.state }) };
   const { service, inputs, searched, promised } = verdict;
   const records = describeRecords(open, node.compilerNode);
   const plain = { ...service, ...(records && { records }) };

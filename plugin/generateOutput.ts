@@ -23,7 +23,7 @@ import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { OUTPUT_FOLDER } from "./loader/findSources.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Protocol } from "./model/protocol.ts";
-import { provedAmong, type ProvedService } from "./model/serviceVerdict.ts";
+import { provedAmong, type ProvedService, type ServiceVerdict } from "./model/serviceVerdict.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { isForced, timer, type CompileOptions } from "./compileOptions.ts";
 import type { CompileResult } from "./compileResult.ts";
@@ -40,8 +40,8 @@ export function outputIndex(folder: string, exists?: (path: string) => boolean):
 
 /** Adds the schema and the generated files to a result, or the errors from generating them. */
 export function generateOutput(open: OpenProject, result: CompileResult, options: CompileOptions): CompileResult {
-  const { protocol, plans, rewrite, diagnostics } = result;
-  const plain = provedAmong(result.services);
+  const { protocol, plans, rewrite, diagnostics, services = [] } = result;
+  const plain = provedAmong(services);
   if (protocol.roles.length === 0 && plain.length > 0) {
     const emitted = reportingErrors(() => ({ files: emitOnlyPlain(open, protocol, plain), diagnostics: [] }));
     return { ...result, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
@@ -51,7 +51,7 @@ export function generateOutput(open: OpenProject, result: CompileResult, options
   const schema = deriveSchema(open, protocol, relianceOf(rewrite), isForced(options));
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const applied = plans.length === 0 ? { ...rewrite, roles: [] } : rewrite;
-  const emitted = reportingErrors(() => emit(open, { protocol, rewrite: applied, schema, plain }, options));
+  const emitted = reportingErrors(() => emit(open, { protocol, rewrite: applied, schema, services }, options));
   return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
 }
 
@@ -61,7 +61,7 @@ interface Subject {
   readonly protocol: Protocol;
   readonly rewrite: Rewrite;
   readonly schema: ProtocolSchema;
-  readonly plain: readonly ProvedService[];
+  readonly services: readonly ServiceVerdict[];
 }
 
 function reportingErrors(run: () => Emitted): Emitted {
@@ -88,11 +88,12 @@ function emitOnlyPlain(open: OpenProject, protocol: Protocol, services: readonly
   return inputs === undefined ? [file] : [file, emitManifest(inputs, [file], false)];
 }
 
-function emit(open: OpenProject, { protocol, rewrite, schema, plain }: Subject, options: CompileOptions): Emitted {
+function emit(open: OpenProject, { protocol, rewrite, schema, services }: Subject, options: CompileOptions): Emitted {
+  const plain = provedAmong(services);
   const timed = timer(options);
   const { folder, ending, viaPackage } = importContextOf(open);
   const sources = new ProgramSources(open);
-  const hosted = rewrite.roles.length === 0 ? [] : findHostedLinks(open, protocol, plain, sources);
+  const hosted = rewrite.roles.length === 0 ? [] : findHostedLinks(open, protocol, services, sources);
   const hasSinks = hosted.some(({ sinks }) => sinks.length > 0);
   const parts = listParts(protocol, rewrite, schema, sources, hasSinks);
   const inputs = identifyInputs(open, protocol, folder, parts, plain);

@@ -64,6 +64,10 @@ export function emitComponents(
   const folder = options.folder.replace(/\/+$/, "");
   const ending = importEnding(protocol, options.ending ?? ".ts");
   const { viaPackage = (name) => name, hosted = [] } = options;
+  // Only the application needs to know the state in its copies.
+  const ofThreads = hosted
+    .filter(({ sinks, classes }) => sinks.length + classes.length > 0)
+    .map(({ service, sinks, classes }) => ({ service, sinks, classes }));
   const sources = new ProgramSources(open);
   const classes = outputClasses(protocol, rewrite, folder, sources);
   const analysis = analyseProject(open);
@@ -111,7 +115,7 @@ export function emitComponents(
     "routing",
     ...(options.schema === undefined ? [] : ["schema"]),
     ...(constants.length === 0 ? [] : ["constants"]),
-    ...(hosted.length === 0 ? [] : ["hosted"]),
+    ...(ofThreads.length === 0 ? [] : ["hosted"]),
   ];
   const inputs = options.schema && chooseInputClasses(open, roleClasses, options.schema, sources);
   const hasServices = options.schema !== undefined && services.length > 0;
@@ -128,7 +132,9 @@ export function emitComponents(
     ...fronts,
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
-    ...(hosted.length === 0 ? [] : [emitHosted(protocol, { services: hosted, root: open.root }, components, context)]),
+    ...(ofThreads.length === 0
+      ? []
+      : [emitHosted(protocol, { services: ofThreads, root: open.root }, components, context)]),
     emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
     ...(options.schema === undefined
       ? []

@@ -6,7 +6,7 @@
  *     const metrics = { signups: sink(new Counter(…)) };
  */
 import { ts } from "ts-morph";
-import type { PlainSink } from "../../decorators/plainService.ts";
+import type { CopiedState, PlainSink } from "../../decorators/plainService.ts";
 import { evaluationOrder } from "../frontend/desugar/modules.ts";
 import { isStatic } from "../frontend/desugar/nodes.ts";
 import { errorClassesOf } from "../frontend/plain/errorClasses.ts";
@@ -19,7 +19,7 @@ import { unwrapped } from "../frontend/syntax/references.ts";
 import { nodesIn } from "../frontend/syntax/walk.ts";
 import type { ModuleExport } from "../model/plainVerdict.ts";
 import { classRoles, type Protocol } from "../model/protocol.ts";
-import type { ProvedService } from "../model/serviceVerdict.ts";
+import type { ServiceVerdict } from "../model/serviceVerdict.ts";
 import type { ProgramSources } from "./source/sources.ts";
 
 export interface FoundSink extends PlainSink<ModuleExport> {
@@ -33,23 +33,27 @@ export interface FoundLinks {
   readonly service: string;
   readonly sinks: readonly FoundSink[];
   readonly classes: readonly ModuleExport[];
+  readonly state?: CopiedState;
 }
 
 export function findHostedLinks(
   open: OpenProject,
   protocol: Protocol,
-  plain: readonly ProvedService[],
+  services: readonly ServiceVerdict[],
   sources: ProgramSources,
 ): readonly FoundLinks[] {
   return classRoles(protocol)
-    .filter(({ isService, name }) => isService && !plain.some((proved) => proved.name === name))
-    .map((role) => {
+    .filter(({ isService }) => isService)
+    .flatMap((role) => {
+      const verdict = services.find(({ name }) => name === role.name);
+      if (verdict?.plain !== undefined) return [];
+      const state = verdict?.state;
       const node = sources.classOf(role);
       const { files: modules } = evaluationOrder(open.program, [node.getSourceFile()]);
       const sinks = modules.flatMap((file) => sinksIn(file, node, sources));
-      return { service: role.name, sinks, classes: errorClassesOf({ open, modules, node }) };
+      return { service: role.name, sinks, classes: errorClassesOf({ open, modules, node }), ...(state && { state }) };
     })
-    .filter(({ sinks, classes }) => sinks.length + classes.length > 0);
+    .filter(({ sinks, classes, state }) => sinks.length + classes.length > 0 || state !== undefined);
 }
 
 type Held = readonly [members: readonly string[], value: ts.Expression];

@@ -1,5 +1,5 @@
 /** The result of the proof that a service can run as written; see docs/internals/plain-services.md. */
-import type { PlainService } from "../../decorators/plainService.ts";
+import type { CopiedState, PlainService } from "../../decorators/plainService.ts";
 
 /** Something that generated code can import. Exactly one of `path` and `package` is present. */
 export interface ModuleExport {
@@ -14,6 +14,8 @@ export interface ModuleExport {
 export type ProofOutcome<Diagnostic> = {
   /** Results that would be silently wrong. They stand even if the abstract interpreter accepts the service. */
   readonly errors: readonly Diagnostic[];
+  /** For a service that does not run plain; see {@link PlainService.state}. */
+  readonly state?: CopiedState | undefined;
 } & (
   | {
       readonly kind: "proved";

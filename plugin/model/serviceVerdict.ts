@@ -1,5 +1,5 @@
 /** How each service of a folder runs. */
-import type { PlainService } from "../../decorators/plainService.ts";
+import type { CopiedState, PlainService } from "../../decorators/plainService.ts";
 import type { ModuleExport } from "./plainVerdict.ts";
 import type { Role } from "./protocol.ts";
 import type { Span } from "./span.ts";
@@ -28,6 +28,7 @@ export interface HostedService extends DeclaredService {
   readonly plain?: never;
   /** Why it does not run plain. */
   readonly reason: string;
+  readonly state?: CopiedState;
 }
 
 export type ServiceVerdict = ProvedService | HostedService;

@@ -149,7 +149,7 @@ function packWhole(error: Error, { packing }: DeployedAsk): Uint8Array | undefin
 
 function encodeValue(ask: DeployedAsk, outcome: { readonly value: unknown }, attaches: boolean): Encoded {
   const { codec, rules, threadRules, packing } = ask;
-  const packs = packing?.isHosted === false && packing.isNeededFor(outcome.value);
+  const packs = packing !== undefined && !ask.isMerged && packing.isNeededFor(outcome.value);
   try {
     return codec.write(
       packs ? { packed: packing.pack(outcome.value, "refuse", rules.admits) } : outcome,

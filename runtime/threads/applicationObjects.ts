@@ -3,6 +3,7 @@
  */
 import type { EventEmitter } from "node:events";
 import { isPromise } from "node:util/types";
+import type { PartsByName } from "../../decorators/plainService.ts";
 import { SharedPorts } from "../system/sharedPorts.ts";
 import {
   EMITTER,
@@ -19,6 +20,7 @@ import type { LogicalAddress } from "../wire/address.ts";
 import { afterMicrotasks } from "../wire/asyncContext.ts";
 import { targetOfSink } from "../../decorators/sink.ts";
 import { rateLimited, type Log } from "../wire/log.ts";
+import type { StateCopies } from "./stateCopies.ts";
 
 export interface ApplicationOptions {
   readonly service: LogicalAddress;
@@ -26,6 +28,7 @@ export interface ApplicationOptions {
   readonly sinks: readonly unknown[];
   readonly ports: Ports | undefined;
   readonly packing: Packing;
+  readonly copies: StateCopies;
   readonly log: Log;
 }
 
@@ -33,6 +36,8 @@ export interface ApplicationOptions {
 interface Held {
   readonly object: unknown;
   sent: number;
+  /** The state in the arguments of its calls, for each parameter as which it has been passed. */
+  calls?: Set<PartsByName>;
 }
 
 /** A thread that awaits a call says so at once, but the call may fail before that message arrives. */
@@ -49,23 +54,26 @@ export class ApplicationObjects implements ApplicationPort {
   #next: number;
 
   constructor(options: ApplicationOptions) {
-    const { emitter, sinks, ports, log } = options;
+    const { emitter, sinks, ports, copies, log } = options;
     this.#options = options;
     this.#log = rateLimited(log, "Further failures of handles are not logged.");
     this.#ports = new SharedPorts(ports, log);
     for (const [index, object] of [emitter, ...sinks].entries())
       this.#held.set(EMITTER + index, { object, sent: Infinity });
+    if (copies.events) this.#held.set(EMITTER, { object: emitter, sent: Infinity, calls: new Set([copies.events]) });
     this.#next = this.#held.size;
   }
 
   /** Returns the number that stands for an object in one message. */
-  lend(object: object, messages = 1): number {
+  lend(object: object, messages = 1, calls?: PartsByName): number {
     let number = this.#numbers.get(object);
     if (number === undefined) {
       while (isFunctionHandle(this.#next) !== (typeof object === "function")) this.#next++;
       this.#numbers.set(object, (number = this.#next++));
     }
-    this.#held.getOrInsert(number, { object, sent: 0 }).sent += messages;
+    const held = this.#held.getOrInsert(number, { object, sent: 0 });
+    held.sent += messages;
+    if (calls !== undefined) (held.calls ??= new Set()).add(calls);
     return number;
   }
 
@@ -114,7 +122,14 @@ export class ApplicationObjects implements ApplicationPort {
       throw new TypeError(`${subject} has no method ${path.join(".")}.`);
     }
     const receiver = path.length === 0 ? undefined : owner;
-    return Reflect.apply(method, receiver, this.#options.packing.unwrap(values) as readonly unknown[]);
+    const { packing, copies } = this.#options;
+    const operands = packing.unwrap(values) as readonly unknown[];
+    const described = typeof target === "string" ? undefined : this.#held.get(target)?.calls;
+    if (described !== undefined) {
+      const name = target === EMITTER ? String(operands[0]) : path.join(".");
+      for (const calls of described) copies.protectArguments(operands, name, calls);
+    }
+    return Reflect.apply(method, receiver, operands);
   }
 
   #follow(use: ObjectUse, end: Promise<unknown>): void {

@@ -5,8 +5,7 @@
  *     await tabs.charge("ada", new Money(5)); // the instance is packed with its class
  *     await game.lobby();                     // each partition gets the call, and the first replies
  */
-import { isMap, isSet } from "node:util/types";
-import type { PlainMethod, PlainParameter, PlainService, StateParts } from "../../decorators/plainService.ts";
+import type { PartsByName, PlainMethod, PlainParameter, PlainService } from "../../decorators/plainService.ts";
 import type { Definitions } from "../../decorators/schema.ts";
 import { NotSent } from "../client/notSent.ts";
 import { createValidator } from "../schema/findMismatch.ts";
@@ -25,6 +24,8 @@ export interface ArgumentContext {
   readonly packing: Packing;
   readonly definitions: Definitions;
   readonly partitions: number;
+  /** Says which state the calls of the handle at an index may carry. */
+  readonly callsOf: (index: number) => PartsByName | undefined;
 }
 
 /**
@@ -35,7 +36,7 @@ export interface ArgumentContext {
  */
 export function converterOf(
   parameters: readonly PlainParameter[],
-  { objects, packing, definitions }: ArgumentContext,
+  { objects, packing, definitions, callsOf }: ArgumentContext,
   messages: number,
 ): ((values: readonly unknown[]) => unknown[]) | undefined {
   if (parameters.every(({ handle, holdsInstances }) => (handle ?? holdsInstances) === undefined)) return undefined;
@@ -50,10 +51,13 @@ export function converterOf(
       return validate === undefined ? value : packing.pack(value);
     };
   });
+  const calls = parameters.map((_, index) => callsOf(index));
   return (values) =>
     checks
       .map((check, index) => check(values[index]))
-      .map((value, index) => (parameters[index]?.handle && hasIdentity(value) ? objects.lend(value, messages) : value));
+      .map((value, index) =>
+        parameters[index]?.handle && hasIdentity(value) ? objects.lend(value, messages, calls[index]) : value,
+      );
 }
 
 /** Wraps a method of a service, unless its arguments are sent as they are. */
@@ -92,7 +96,7 @@ export function plainCall(
   withoutDeadline: ServiceCall,
 ): ServiceCall {
   const method = service.methods[name] as PlainMethod;
-  const { parameters, route, state } = method;
+  const { parameters, route } = method;
   const leading = leadingOf(service, method);
   const keys = spansKeys(method) ? keyOfEach(context.partitions) : undefined;
   const send = (values: readonly unknown[], given: readonly unknown[]): Promise<unknown> => {
@@ -109,9 +113,7 @@ export function plainCall(
     const ends = Promise.allSettled(others.map((key) => withoutDeadline(key, time, ...values)));
     return reply.then((value) => ends.then(() => value));
   };
-  const sendAll = sendingHandles(name, parameters, context, send, keys?.length);
-  if (state === undefined) return sendAll;
-  return (...values) => sendAll(...values).then((result) => (freezeParts(result, state), result));
+  return sendingHandles(name, parameters, context, send, keys?.length);
 }
 
 /** Finds a key of each partition. */
@@ -121,36 +123,4 @@ function keyOfEach(partitions: number): readonly string[] {
     while (partitionOf(String(key), partitions) !== partition) key++;
     return String(key);
   });
-}
-
-function freezeParts(value: unknown, parts: StateParts): void {
-  if (!hasIdentity(value) || ArrayBuffer.isView(value)) return;
-  if (parts === true) return freezeDeeply(value);
-  for (const [name, inner] of parts)
-    for (const part of name === null ? partsOf(value) : [Object.getOwnPropertyDescriptor(value, name)?.value])
-      freezeParts(part, inner);
-}
-
-function partsOf(value: object): readonly unknown[] {
-  if (isMap(value)) return [...value.keys(), ...value.values()];
-  return isSet(value) ? [...value] : Object.values(value);
-}
-
-function freezeDeeply(root: object): void {
-  const values = [root];
-  for (const value of values) {
-    // A copy has no frozen object but those that have been visited.
-    if (ArrayBuffer.isView(value) || !Object.isExtensible(value)) continue;
-    for (const part of partsOf(value)) if (hasIdentity(part)) values.push(part);
-    // Freezing does not cover the entries of a collection.
-    if (isMap(value) || isSet(value))
-      for (const name of WRITING_METHODS) if (name in value) Object.defineProperty(value, name, { value: refuseWrite });
-    Object.freeze(value);
-  }
-}
-
-const WRITING_METHODS = ["add", "set", "delete", "clear", "getOrInsert", "getOrInsertComputed"];
-
-function refuseWrite(): never {
-  throw new TypeError("This is a copy of a service's state, so the change would be lost. Make it in a method.");
 }

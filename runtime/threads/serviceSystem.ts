@@ -15,6 +15,7 @@ import { selectHosted } from "./selectService.ts";
 import { converterOf, plainCall, sendingHandles, type ArgumentContext, type ServiceCall } from "./sendArguments.ts";
 import { asRewrite, nameOfService } from "./serviceMethods.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
+import { StateCopies } from "./stateCopies.ts";
 
 export interface ServiceSystem {
   readonly system: SystemDefinition;
@@ -53,23 +54,28 @@ export function describeService(
   const emitter = isEmitter(role) ? new EventEmitter() : undefined;
   const sinks = (plain?.sinks ?? hostedSinks).map((sink) => findSink(sink, role));
   const service = { role: name, id: ids[0] ?? "" };
-  const application = new ApplicationObjects({ service, emitter, sinks, ports, packing, log });
-  const context: ArgumentContext = {
+  const copies = new StateCopies((plain ?? built.hosted?.[name])?.state);
+  const application = new ApplicationObjects({ service, emitter, sinks, ports, packing, copies, log });
+  const contextOf = (member: string): ArgumentContext => ({
     objects: application,
     packing,
     definitions: schema?.definitions ?? {},
     partitions,
-  };
+    callsOf: (index) => copies.callsOf(member, index),
+  });
   const parameters = (plain ?? own)?.parameters ?? [];
-  const converted = converterOf(parameters, context, Infinity)?.(args) ?? [];
+  const converted = converterOf(parameters, contextOf("constructor"), Infinity)?.(args) ?? [];
   return {
     system: { name, roles: [{ role, ids, configuration: [...converted, ...args.slice(converted.length)] }] },
     application,
     emitter,
     adapt: (method, call, withoutDeadline) =>
-      plain === undefined
-        ? sendingHandles(method, parametersOf(own, method), context, (values) => call(...values))
-        : plainCall(plain, method, context, call, withoutDeadline),
+      copies.guard(
+        method,
+        plain === undefined
+          ? sendingHandles(method, parametersOf(own, method), contextOf(method), (values) => call(...values))
+          : plainCall(plain, method, contextOf(method), call, withoutDeadline),
+      ),
   };
 }
 

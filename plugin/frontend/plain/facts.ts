@@ -5,7 +5,7 @@ import { isAssignment, thisContainer } from "../desugar/nodes.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
-import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
+import { accessedName, nameOf, PointsTo } from "./pointsTo/evaluate.ts";
 import { ARGUMENT, cellOf, createFrame, PROTOTYPE, reachableFrom } from "./pointsTo/heap.ts";
 import type { SideEffect, EffectKind, AbstractObject, Phase, Values } from "./pointsTo/heap.ts";
 import { SERVICE } from "./pointsTo/methods.ts";
@@ -91,6 +91,8 @@ export class ServiceFacts {
         this.results.set(name, heap.call(heap.read(self, name, code), { node: code.name ?? code, self, operands }));
         if (ahead) heap.call(heap.read([...option, ...made], name, ahead), { node: ahead, self, operands });
       }
+      for (const code of service.triggered)
+        heap.call(heap.read(self, code.name && nameOf(code.name), code), { node: code, self, operands: [] });
     });
   }
 

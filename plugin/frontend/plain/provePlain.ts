@@ -10,6 +10,7 @@ import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
+import { findCopiedState } from "./copiedState.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
@@ -18,8 +19,7 @@ import { MethodRoutes } from "./keys/routes.ts";
 import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
 import { Refusals } from "./refusals.ts";
-import { returnedState } from "./returnedState.ts";
-import { readServiceClass, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
+import { readServiceClass, resultTypeOf, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
 import { changedFields, checkModules, reportChangedFields } from "./sharedState.ts";
 import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
@@ -33,8 +33,6 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const signatures = new ServiceSignatures(service, refusals);
   const parameters = readParameters(service, signatures);
   const { hostedBecause } = service;
-  if (hostedBecause !== undefined && !reachesApplication(service, parameters))
-    return { kind: "ineligible", reason: hostedBecause, errors: [] };
   const ofProject = new ServiceFacts(service, parameters);
   // The other modules of too large a project count as packages, which only `isolated` allows.
   const facts = ofProject.isComplete
@@ -42,18 +40,20 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
   const reason = hostedBecause ?? "it reaches too much code";
   if (!facts.isComplete) return { kind: "ineligible", reason, errors: [] };
+  const state = findCopiedState(facts, parameters);
   const catches = findUnreachableCatches(facts);
   // The abstract interpreter checks whatever this proof does not accept.
   const ifHosted = [...catches, ...findAwaitedVoidCalls(facts)];
-  if (hostedBecause !== undefined) return { kind: "ineligible", reason, errors: ifHosted };
+  if (hostedBecause !== undefined)
+    return { kind: "ineligible", reason, state, errors: [...findOutParameters(facts, parameters), ...ifHosted] };
 
   const topLevels = new TopLevels(facts, signatures, refusals);
   if (facts !== ofProject && !service.options.has("isolated")) {
     checkPromise(facts, foreignUses(facts, topLevels), refusals);
     const { diagnostics } = refusals;
     return diagnostics.length > 0
-      ? { kind: "refused", reason, diagnostics, errors: ifHosted }
-      : { kind: "ineligible", reason, errors: ifHosted };
+      ? { kind: "refused", reason, diagnostics, state, errors: ifHosted }
+      : { kind: "ineligible", reason, state, errors: ifHosted };
   }
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [
@@ -64,12 +64,13 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     kind: "refused",
     reason: diagnostics[0]?.message ?? "",
     diagnostics,
+    state,
     errors: [...errors, ...ifHosted],
   });
   const foreign = foreignUses(facts, topLevels);
   const ports = portsOf(facts);
   if (ports === undefined || foreign.some(({ what }) => what === "`riven`"))
-    return { kind: "ineligible", reason: "it uses a feature of roles", errors: [...errors, ...ifHosted] };
+    return { kind: "ineligible", reason: "it uses a feature of roles", state, errors: [...errors, ...ifHosted] };
 
   const { isWhole } = service;
   const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
@@ -115,6 +116,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     ...(routes?.drawsKeys === true && { drawsKeys: true }),
     parameters: parameters.ofConstructor.map(({ described }) => described),
     methods,
+    ...(state && { state }),
     definitions: signatures.describer.definitions(),
     ports,
     constants: topLevels.constants,
@@ -147,12 +149,6 @@ function readParameters(
     ofConstructor: signatures.parametersOf(checker.getTypeOfSymbol(symbol).getConstructSignatures()[0]),
     ofMethods: new Map([...methods.keys()].map((name) => [name, signatures.parametersOf(signatureOf(name))])),
   };
-}
-
-/** Tests for a service that may have handles or listeners. */
-function reachesApplication({ foreignBase }: ServiceClass, { ofConstructor, ofMethods }: ServiceParameters): boolean {
-  const all = [ofConstructor, ...ofMethods.values()].flat();
-  return foreignBase !== undefined || all.some(({ described }) => described.handle !== undefined);
 }
 
 function isEmitter(base: ts.Node, checker: ts.TypeChecker): boolean {
@@ -194,26 +190,20 @@ function describeMethods(
   routes: MethodRoutes | undefined,
   signatures: ServiceSignatures,
 ): PlainService["methods"] {
-  const { open, node, methods } = facts.service;
-  const { checker } = open;
   const describe = ([name, code]: readonly [string, FunctionCode]): readonly [string, PlainMethod] => {
-    const returned = memberType(node, name, checker)?.getCallSignatures()[0]?.getReturnType();
-    const type = (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
     signatures.checkCopy(
-      type,
+      resultTypeOf(facts.service, name),
       facts.results.get(name) ?? [],
       `the result of \`${name}\``,
       code.type ?? code.name ?? code,
     );
-    const state = returnedState(facts, code, type);
     return [
       name,
       {
         parameters: (parameters.ofMethods.get(name) ?? []).map(({ described }) => described),
         route: routes?.methods.get(name) ?? { kind: "any" },
-        ...(state && { state }),
       },
     ];
   };
-  return Object.fromEntries([...methods].map(describe));
+  return Object.fromEntries([...facts.service.methods].map(describe));
 }

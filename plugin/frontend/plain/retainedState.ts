@@ -1,4 +1,4 @@
-/** Lists the objects that a later call may see once a method has returned: the state, without what the method took out. */
+/** Lists the objects that a later call may see once a method has returned or sent a value: the state, without what the method took out. */
 import { ts } from "ts-morph";
 import { isAccess, isAssignment } from "../desugar/nodes.ts";
 import { isWrapper, unwrapped } from "../syntax/references.ts";
@@ -38,9 +38,12 @@ export function retainedAt(facts: ServiceFacts, code: FunctionCode, returned: ts
     if (object.kind === "function" && object.phase === "call")
       for (const value of capturedBy(search, object.node)) kept.add(value);
   }
-  // A constant of a module is seen by all calls.
-  for (const object of reachableFrom(facts.valuesOf(returned))) if (isBeforeCalls(object.phase)) kept.add(object);
-  return kept;
+  return lastingAmong(facts, facts.valuesOf(returned), kept);
+}
+
+/** Lists the objects in some values that are state. A constant of a module counts, because all calls see it. */
+export function lastingAmong(facts: ServiceFacts, values: Values, state = facts.state): ReadonlySet<AbstractObject> {
+  return new Set([...reachableFrom(values)].filter((object) => state.has(object) || isBeforeCalls(object.phase)));
 }
 
 function capturedBy(search: UseSearch, closure: ts.Node): Values {

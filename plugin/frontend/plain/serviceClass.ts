@@ -13,6 +13,7 @@ import { unwrapped } from "../syntax/references.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { roleDeclarations, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
+import { memberType } from "../types/ownClasses.ts";
 import { nameOf } from "./pointsTo/evaluate.ts";
 
 export type FunctionCode = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
@@ -29,6 +30,8 @@ export interface ServiceClass {
   readonly members: ReadonlyMap<string, readonly ts.NamedDeclaration[]>;
   /** The methods that the application can call. */
   readonly methods: ReadonlyMap<string, FunctionCode>;
+  /** The other methods that have a decorator of Riven, such as those of timers. The hosted runtime calls them. */
+  readonly triggered: readonly FunctionCode[];
   /** The values of the options of `@Service`. */
   readonly options: ReadonlyMap<string, ts.Node>;
   /** It has only `ahead`, and so is one instance. */
@@ -75,12 +78,14 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
     return "its code starts a service";
 
   const asked = new Set<string>();
+  const triggered: FunctionCode[] = [];
   for (const member of lineage.classes.flatMap((owner) => [...owner.getMethods(), ...owner.getProperties()]))
     for (const { name, computed } of rivenDecorators(member)) {
       const isMethod = ts.isMethodDeclaration(member.compilerNode) && !member.isStatic();
       const isCallable =
         isMethod && !isNonPublic(member.compilerNode) && /^(?!then$)[\p{IDS}$_]/u.test(member.getName());
       if (name === "Ask" && isCallable) asked.add(member.getName());
+      else if (isCode(member.compilerNode)) triggered.push(member.compilerNode);
       if (name !== "Ask" || computed !== undefined || !isCallable)
         hostedBecause ??= `\`${member.getName()}\` ${name === "Durable" ? "is durable" : `has \`@${name}\``}`;
     }
@@ -117,12 +122,19 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
     foreignBase,
     members,
     methods,
+    triggered,
     options,
     isWhole,
     hostedBecause,
     modules,
     imported,
   };
+}
+
+/** Returns the type of the value with which the call of a method is fulfilled. */
+export function resultTypeOf({ open: { checker }, node }: ServiceClass, method: string): ts.Type {
+  const returned = memberType(node, method, checker)?.getCallSignatures()[0]?.getReturnType();
+  return (returned && checker.getAwaitedType(returned)) ?? checker.getUnknownType();
 }
 
 function importedBy(root: ts.SourceFile, checker: ts.TypeChecker): readonly ts.SourceFile[] {

@@ -87,6 +87,7 @@ const services: BuiltServices = {
         },
         lobby: {parameters: [], route: {kind: "concatenate", field: "rooms"}}
       },
+      state: {events: [["update", [["2", [["positions", [[null, true]]], ["coin", true]]]]]]},
       definitions: {},
       ports: [],
       constants: [{name: "config", file: "samples/game/config.ts", value: config}],
@@ -106,4 +107,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 9639aeb6
+// riven checksum a6e46416

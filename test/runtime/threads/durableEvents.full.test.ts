@@ -41,6 +41,16 @@ function isOnDisk(text: string): boolean {
     .some(({ parentPath, name }) => readFileSync(join(parentPath, name)).includes(text));
 }
 
+it("freezes the state in a result and an event, and keeps the aliases of the result", async () => {
+  const chat = await openChat();
+  const heardLines: string[][] = [];
+  chat.on("read", (lines) => heardLines.push(lines));
+  await chat.say("hall", "hello");
+  const { all, again, last } = await chat.read("hall");
+  expect([all, again === all]).toEqual([["hello"], true]);
+  expect([all, ...heardLines, last].map((lines) => Object.isFrozen(lines))).toEqual([true, true, false]);
+});
+
 it("delivers the events, calls and replies of a key in order, and after their writes", async () => {
   const chat = await openChat();
   const seen = new Map(ROOMS.map((room) => [room, [] as string[]]));

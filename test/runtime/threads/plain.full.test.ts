@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { NotSent, service, stop, type RunningService } from "riven/runtime";
-import { Closed, heard, Money, Rooms, type Store } from "./plain/rooms.ts";
+import { Closed, heard, Money, Rooms, type Board, type Store } from "./plain/rooms.ts";
 
 const IDS = ["lobby", "7", "attic", "3", "cellar", "hall", "yard", "roof"];
 const tenant = new AsyncLocalStorage<string>();
@@ -163,6 +163,25 @@ it("freezes only the parts of a new result that are objects of the state", async
   await rooms.tag("hall", "new");
   const list = await rooms.tagsOf("hall");
   expect([list, list[0], list[0]?.names].map((part) => Object.isFrozen(part))).toEqual([false, false, true]);
+});
+
+it("refuses writes to the state in an event and in a handle's call, and to its dates", async () => {
+  const boards: Board[] = [];
+  rooms.on("drawn", (board, fresh) => boards.push(board) + fresh.push(2));
+  boards.push(await rooms.draw("hall", (board) => void boards.push(board)));
+  expect(boards.map((board) => Object.isFrozen(board))).toEqual([true, true, true]);
+  for (const { since } of boards) {
+    expect(() => since.setFullYear(2000)).toThrow(/would be lost/);
+    expect(since).toEqual(new Date(0));
+  }
+});
+
+it("refuses one call after a write to a typed array of the state", async () => {
+  const { cells } = await rooms.draw("hall", () => undefined);
+  await rooms.move("hall");
+  cells[0] = 1;
+  await expect(rooms.move("hall")).rejects.toThrow(/changed a typed array that it got from draw/);
+  expect(await rooms.move("hall")).toBe(2);
 });
 
 it("has a clock that moves within a call", async () => {

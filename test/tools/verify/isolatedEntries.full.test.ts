@@ -241,7 +241,8 @@ describe("a published package", () => {
         mkdirSync(join(root, "node_modules"));
         symlinkSync(join(process.cwd(), "node_modules", name), join(root, "node_modules", name), "junction");
         const compiled = compile(root);
-        const { diagnostics, report } = verifyOutput(compiled);
+        // On threads the service runs plain, so only a cluster uses the rewrite that holds its entries.
+        const { diagnostics, report } = verifyOutput(compiled, undefined, "cluster");
         expect([...compiled.diagnostics, ...diagnostics]).toEqual([]);
         expect(report?.runs).toBeGreaterThan(0);
       } finally {

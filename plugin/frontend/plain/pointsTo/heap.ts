@@ -151,6 +151,8 @@ export class PointsToGraph {
   /** For calls of the service, the code that each node may run and the values that each expression may have. */
   readonly callees = new Map<ts.Node, Set<ts.Node>>();
   readonly values = new Map<ts.Node, Set<AbstractObject>>();
+  /** The arguments of each `send` by their position, which is undefined if it is unknown. */
+  readonly sent = new Map<ts.Node, Map<number | undefined, Set<AbstractObject>>>();
 
   /** The frames that have no source, such as the runtime's calls of the service. */
   readonly tasks = new Map<Frame, () => void>();
@@ -218,6 +220,13 @@ export class PointsToGraph {
   compare(node: ts.Node, left: Values, right: Values): void {
     const sides = [left, right].map((values) => values.filter(({ kind }) => kind !== "handle"));
     if (sides.every(({ length }) => length > 0)) this.record("compare", node, union(...sides));
+  }
+
+  send(target: AbstractObject, { node, operands, spread = [] }: AbstractCall): void {
+    this.record("send", node, [target]);
+    const sent = cached(this.sent, node, () => new Map<number | undefined, Set<AbstractObject>>());
+    for (const [position, values] of [...operands.entries(), [undefined, spread] as const])
+      for (const value of values) cached(sent, position, () => new Set()).add(value);
   }
 
   record(kind: EffectKind, node: ts.Node, objects: Values = [], name?: string, variable?: ts.Node): void {

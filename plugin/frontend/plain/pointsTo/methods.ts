@@ -229,7 +229,7 @@ function callBack(heap: Operations, name: string, call: AbstractCall, elements: 
 
 function emit(heap: Operations, call: AbstractCall): Values {
   for (const emitter of call.self) {
-    if (emitter.cells.has(SERVICE)) heap.record("send", call.node, [emitter]);
+    if (emitter.cells.has(SERVICE)) heap.send(emitter, call);
     else heap.call(heap.load(emitter, LISTENERS), { ...call, self: [emitter], operands: call.operands.slice(1) });
   }
   return [];

@@ -149,7 +149,8 @@ export class Operations extends PointsToGraph {
     }
     if (callee.kind === "foreign") return this.callForeign(callee.name ?? "", call);
     if (callee.kind !== "sink" && callee.kind !== "handle") return [];
-    this.record(callee.kind === "sink" ? "sink" : "send", node, [callee]);
+    if (callee.kind === "sink") this.record("sink", node, [callee]);
+    else this.send(callee, call);
     return [callee.kind === "sink" ? callee : this.allocate("data", node, { name: REPLY })];
   }
 

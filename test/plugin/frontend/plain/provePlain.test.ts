@@ -62,6 +62,27 @@ const DESCRIBED = {
       @Ask() claim(id: string, name: string) { const { named } = this.of(id); const job = named.get(name); named.delete(name); return job; }
       @Ask() close(id: string) { const queue = this.queues.get(id); if (queue) this.queues.delete(id); return { ...queue }; }`,
   }),
+  "sent.ts": sourceOf({
+    module: "interface Room { seats: string[] } type Notify = (room: Room) => void;",
+    base: "EventEmitter",
+    members: `private rooms = new Map<string, Room>();
+      constructor(private store: { save(id: string, room: Room): void; log(room: Room): void }) { super(); }
+      private tell(name: "left" | "joined", ...values: unknown[]): void { this.emit(name, ...values); }
+      @Ask() open(id: string): void { const room = { seats: [] }; this.rooms.set(id, room); this.emit("opened", id, { room, at: [1] }); }
+      @Ask() join(id: string): void { this.tell("joined", this.rooms.get(id)); }
+      @Ask() show(id: string): void { this.emit("shown", structuredClone(this.rooms.get(id))); }
+      @Ask() close(id: string): void { const room = this.rooms.get(id); this.rooms.delete(id); this.emit("closed", room); }
+      @Ask() save(id: string): void { this.store.save(id, this.rooms.get(id)!); this.store.log({ seats: [] }); }
+      @Ask() watch(id: string, blank: Notify, later: Notify): void { blank({ seats: [] }); setTimeout(later, 1, this.rooms.get(id)!); }`,
+  }),
+  "durable.ts": sourceOf({
+    module: 'import { Every } from "riven";',
+    base: "EventEmitter",
+    members: `@Durable() private days: { visits: number[] }[] = [];
+      @Every(1000) turn(): void { this.days.push({ visits: [] }); this.emit("turned", this.days[0]); }
+      @Ask() list() { return [...this.days]; }
+      @Ask() fill(counts: number[]): void { counts.push(this.days.length); }`,
+  }),
   "events.ts": sourceOf({
     module: "export class Room { moves = 0; }",
     base: "EventEmitter<{ opened: [unknown] }>",
@@ -140,6 +161,10 @@ function proved(file: string): Extract<PlainVerdict, { kind: "proved" }> {
   return verdict;
 }
 
+function resultsOf(file: string): object {
+  return Object.fromEntries(proved(file).service.state?.results ?? []);
+}
+
 function diagnosticsOf(file: string): Extract<PlainVerdict, { kind: "refused" }>["diagnostics"] {
   const verdict = verdicts.get(file);
   return verdict?.kind === "refused" ? verdict.diagnostics : [];
@@ -205,20 +230,17 @@ describe("the description of a service", () => {
         { handle: { "": "void" }, optional: true },
       ],
     });
-    expect([methods["entry"]?.state, methods["copy"]?.state]).toEqual([true, [["tags", true]]]);
+    expect(resultsOf("values.ts")).toMatchObject({ entry: true, copy: [["tags", true]] });
     expect(classes.map(({ name }) => name)).toEqual(["Money", "Overdrawn"]);
     expect(ports).toEqual(["store"]);
   });
 
   it("marks a result as state only if it stays there", () => {
-    const methods = Object.entries(proved("results.ts").service.methods);
-    const marked = methods.filter(([, { state }]) => state === true).map(([name]) => name);
-    expect(marked).toEqual(["open", "items", "live", "lease"]);
+    expect(resultsOf("results.ts")).toEqual({ open: true, items: true, live: true, lease: true });
   });
 
   it("marks the parts of a new result that are state, and none that the method has copied or taken out", () => {
-    const methods = Object.entries(proved("parts.ts").service.methods);
-    expect(Object.fromEntries(methods.flatMap(([name, { state }]) => (state ? [[name, state]] : [])))).toEqual({
+    expect(resultsOf("parts.ts")).toEqual({
       list: [[null, true]],
       orEmpty: true,
       page: [["rows", [[null, [["tags", true]]]]]],
@@ -230,6 +252,25 @@ describe("the description of a service", () => {
       reset: true,
       other: true,
     });
+  });
+
+  it("marks the state in events, and in the calls of each handle", () => {
+    const { events = [], handles } = proved("sent.ts").service.state ?? {};
+    expect(Object.fromEntries(events)).toEqual({
+      opened: [["2", [["room", true]]]],
+      joined: [[null, true]],
+      left: [[null, true]],
+    });
+    expect(handles).toEqual([
+      { member: "constructor", index: 0, calls: [["save", [["1", true]]]] },
+      { member: "watch", index: 2, calls: [[null, [["0", true]]]] },
+    ]);
+  });
+
+  it("marks the state that a durable service hands out, and refuses its filled argument", () => {
+    const verdict = verdicts.get("durable.ts");
+    expect(verdict?.state).toEqual({ results: [["list", [[null, true]]]], events: [["turned", [["1", true]]]] });
+    expect(summarise(verdict)).toBe("ineligible, error RVN196");
   });
 
   it("keeps the class of a mutable instance in an event, whatever its type says", () => {

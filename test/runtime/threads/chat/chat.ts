@@ -13,6 +13,7 @@ export interface Archive {
 interface ChatEvents {
   said: [room: string, line: { readonly number: number; readonly text: string }];
   open: [room: string];
+  read: [lines: string[]];
 }
 
 @Service()
@@ -43,6 +44,12 @@ export class Chat extends EventEmitter<ChatEvents> {
 
   @Ask() history(room: string, each: (text: string) => void): void {
     for (const text of this.lines.get(room) ?? []) each(text);
+  }
+
+  @Ask() read(room: string): { all: string[]; again: string[]; last: string[] } {
+    const all = this.lines.get(room) ?? [];
+    this.emit("read", all);
+    return { all, again: all, last: all.slice(-1) };
   }
 
   @Ask() async save(room: string): Promise<string> {

@@ -45,12 +45,22 @@ class Room {
   constructor(readonly id: string) {}
 }
 
+export interface Board {
+  readonly since: Date;
+  readonly cells: Uint8Array;
+}
+
 @Service()
-export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; paid: [pot: Money] }> {
+export class Rooms extends EventEmitter<{
+  moved: [room: string, move: number];
+  paid: [pot: Money];
+  drawn: [board: Board, fresh: number[]];
+}> {
   readonly #rooms = new Map<string, Room>();
   private readonly moves: { [room: string]: number } = {};
   private readonly tags = new Map<string, { names: string[]; seen: Set<string> }>();
   private readonly games = new Map<string, { players: { wins: number }[]; turn: { wins: number } }>();
+  private readonly boards = new Map<string, Board>();
   private readonly store = port<Store>("store");
 
   constructor(private readonly directory: Directory) {
@@ -132,6 +142,13 @@ export class Rooms extends EventEmitter<{ moved: [room: string, move: number]; p
     const found = this.tags.getOrInsert(id, { names: [], seen: new Set() });
     found.names.push(name);
     return found;
+  }
+
+  @Ask() draw(id: string, show: (board: Board) => void): Board {
+    const board = this.boards.getOrInsert(id, { since: new Date(0), cells: new Uint8Array(4) });
+    this.emit("drawn", board, [1]);
+    show(board);
+    return board;
   }
 
   @Ask() tagsOf(id: string): { names?: string[]; seen?: Set<string> }[] {

@@ -39,8 +39,7 @@ const services: BuiltServices = {
             {name: "name", schema: {kind: "string"}},
             {name: "blank", schema: {kind: "typedArray", name: "Uint8Array"}}
           ],
-          route: {kind: "key", key: {path: ["name"]}},
-          state: true
+          route: {kind: "key", key: {path: ["name"]}}
         },
         signed: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
         approved: {parameters: [{name: "name", schema: {kind: "string"}}], route: {kind: "key", key: {path: ["name"]}}},
@@ -49,6 +48,7 @@ const services: BuiltServices = {
           route: {kind: "key", key: {path: ["name"]}}
         }
       },
+      state: {results: [["punched", true]]},
       definitions: {},
       ports: ["clerk"],
       constants: [{name: "FIRST_TICKET", file: "test/runtime/threads/bank/services.ts", value: FIRST_TICKET}],
@@ -59,4 +59,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 2ea16406
+// riven checksum aef7fa67

@@ -5,7 +5,7 @@
  * Component `main` of role `Chat`.
  *
  * Co-hashing: Each message to `main` accesses only state that belongs to its routing key: `join`, `leave`,
- * `say`, `history` and `save` are routed by `room`.
+ * `say`, `history`, `read` and `save` are routed by `room`.
  * - Every access to `lines` and `members` uses the routing key as its first key.
  */
 import { EventEmitter } from "node:events";
@@ -17,6 +17,7 @@ import type { Archive, Connection } from "../chat.ts";
 interface ChatEvents {
   said: [room: string, line: { readonly number: number; readonly text: string }];
   open: [room: string];
+  read: [lines: string[]];
 }
 
 export class ChatMain extends EventEmitter<ChatEvents> {
@@ -48,10 +49,16 @@ export class ChatMain extends EventEmitter<ChatEvents> {
     for (const text of this.lines.get(room) ?? []) each(text);
   }
 
+  @Ask() read(room: string): { all: string[]; again: string[]; last: string[] } {
+    const all = this.lines.get(room) ?? [];
+    this.emit("read", all);
+    return { all, again: all, last: all.slice(-1) };
+  }
+
   @Ask() async save(room: string): Promise<string> {
     const { url } = await this.archive.store(room, this.lines.get(room)?.length ?? 0);
     return url;
   }
 }
-// riven checksum e0969491
+// riven checksum e65674b5
 //# sourceMappingURL=chat.main.ts.map

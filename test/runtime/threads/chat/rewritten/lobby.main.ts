@@ -19,6 +19,7 @@ import { Ask, Durable, Every } from "riven";
 interface ChatEvents {
   said: [room: string, line: { readonly number: number; readonly text: string }];
   open: [room: string];
+  read: [lines: string[]];
 }
 
 /** Its timer runs on every partition. */
@@ -33,5 +34,5 @@ export class LobbyMain extends EventEmitter<Pick<ChatEvents, "open">> {
     for (const room of this.rooms) this.emit("open", room);
   }
 }
-// riven checksum 60c63794
+// riven checksum 6192267d
 //# sourceMappingURL=lobby.main.ts.map

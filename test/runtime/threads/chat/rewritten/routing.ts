@@ -7,7 +7,7 @@
 import type { KeyValue, RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "2978cb1bd2e48473",
+  messages: "066791640534863a",
   roles: {
     Chat: {
       components: {
@@ -26,6 +26,7 @@ export const routing: RoutingTable = {
         leave: { component: "main", key: (m: { room: string }) => m.room, by: "m.room" },
         say: { component: "main", key: (m: { room: string }) => m.room, by: "m.room" },
         history: { component: "main", key: (m: { room: string }) => m.room, by: "m.room" },
+        read: { component: "main", key: (m: { room: string }) => m.room, by: "m.room" },
         save: { component: "main", key: (m: { room: string }) => m.room, by: "m.room" },
       },
       timers: {},
@@ -90,4 +91,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 9fc30282
+// riven checksum 2bca0730

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/chat/chat.ts",
     "folder": "test/runtime/threads/chat/rewritten",
-    "digest": "aa01b75596feb11e",
+    "digest": "639c80463fdcde0a",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"]
   },
   "roles": {
@@ -79,6 +79,19 @@ export const schema: ProtocolSchema = {
           },
           "parameters": ["room", "each"],
           "reply": {"kind": "undefined"},
+          "senders": ["Client"]
+        },
+        "read": {
+          "payload": {"kind": "object", "properties": [{"name": "room", "schema": {"kind": "string"}}]},
+          "parameters": ["room"],
+          "reply": {
+            "kind": "object",
+            "properties": [
+              {"name": "all", "schema": {"kind": "array", "element": {"kind": "string"}}},
+              {"name": "again", "schema": {"kind": "array", "element": {"kind": "string"}}},
+              {"name": "last", "schema": {"kind": "array", "element": {"kind": "string"}}}
+            ]
+          },
           "senders": ["Client"]
         },
         "save": {
@@ -226,6 +239,7 @@ export const schema: ProtocolSchema = {
     "Chat.leave": ["frozen"],
     "Chat.say": ["frozen"],
     "Chat.history": ["frozen"],
+    "Chat.read": ["frozen"],
     "Chat.save": ["frozen"],
     "Lobby.open": ["frozen"],
     "Members.join": ["frozen"],
@@ -249,4 +263,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 4c379805
+// riven checksum 83258dd5

@@ -20,6 +20,11 @@ const services: BuiltServices = {
     { name: "Banned", file: "test/runtime/threads/chat/members.ts", value: Banned, isAsWritten: true },
   ],
   hosted: {
+    Chat: {
+      sinks: [],
+      classes: [],
+      state: {results: [["read", [["all", true], ["again", true]]]], events: [["read", [["1", true]]]]}
+    },
     Members: {
       sinks: [
         {name: "log", file: "test/runtime/threads/chat/members.ts", value: log},
@@ -51,4 +56,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 6cc495b8
+// riven checksum 1ed983b1

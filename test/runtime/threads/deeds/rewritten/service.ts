@@ -11,10 +11,13 @@ import { schema } from "./schema.ts";
 
 const services: BuiltServices = {
   roles: [Chain, Books, Deeds],
+  hosted: {
+    Books: {sinks: [], classes: [], state: {results: [["list", true]]}}
+  },
   routing,
   schema,
   sources: schema.sources,
 };
 
 export default services;
-// riven checksum dae998d8
+// riven checksum 31716b04

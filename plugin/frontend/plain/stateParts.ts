@@ -1,29 +1,20 @@
-/** Finds the parts of a result that stay in the state. The caller's write to its copy of those would be lost. */
+/** Finds the parts of a value that stay in the state. The application's write to its copy of those would be lost. */
 import { ts } from "ts-morph";
-import type { StateParts } from "../../../decorators/plainService.ts";
+import type { PartsByName, StateParts } from "../../../decorators/plainService.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { returnedBy } from "../syntax/walk.ts";
 import { isScalar, membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { nameOf } from "./pointsTo/evaluate.ts";
 import { ELEMENTS, HIDDEN, KEYS, reachableFrom, type AbstractObject, type Values } from "./pointsTo/heap.ts";
-import { retainedAt } from "./retainedState.ts";
 import { isCode, type FunctionCode } from "./serviceClass.ts";
 
 /** Below this depth, as in a recursive type, whatever may hold state counts as state. */
 const DEEPEST = 6;
 const CHOOSING = new Set([ts.SyntaxKind.QuestionQuestionToken, ts.SyntaxKind.BarBarToken]);
 
-export function returnedState(facts: ServiceFacts, code: FunctionCode, type: ts.Type): StateParts | undefined {
-  if (isScalar(type)) return undefined;
-  const parts = merge(
-    returnedBy(code).map((node) => new PartSearch(facts, retainedAt(facts, code, node)).inExpression(node)),
-  );
-  return parts && withoutPrimitives(parts, [type], facts.service.open.checker);
-}
-
 /** The analysis takes a string from the library, such as a drawn id, for an object. */
-function withoutPrimitives(
+export function withoutPrimitives(
   parts: StateParts,
   types: readonly ts.Type[],
   checker: ts.TypeChecker,
@@ -48,21 +39,23 @@ function withoutPrimitives(
   );
 }
 
-function merge(alternatives: readonly (StateParts | undefined)[]): StateParts | undefined {
-  if (alternatives.includes(true)) return true;
-  const lists = alternatives.filter((parts) => typeof parts === "object");
-  const names = new Set(lists.flat().map(([name]) => name));
-  return withParts(
-    [...names].map((name) => [name, merge(lists.flat().map(([other, parts]) => (other === name ? parts : undefined)))]),
-  );
+type Alternatives = readonly (readonly [name: string | null, parts: StateParts | undefined])[];
+
+export function merge(alternatives: readonly (StateParts | undefined)[]): StateParts | undefined {
+  return alternatives.includes(true) || mergeByName(alternatives.filter((parts) => typeof parts === "object").flat());
 }
 
-function withParts(all: readonly (readonly [string | null, StateParts | undefined])[]): StateParts | undefined {
+export function mergeByName(all: Alternatives): PartsByName | undefined {
+  const groups = [...Map.groupBy(all, ([name]) => name)];
+  return withParts(groups.map(([name, group]) => [name, merge(group.map(([, parts]) => parts))]));
+}
+
+export function withParts(all: Alternatives): PartsByName | undefined {
   const found = all.flatMap(([name, parts]) => (parts === undefined ? [] : [[name, parts] as const]));
   return found.length === 0 ? undefined : found;
 }
 
-class PartSearch {
+export class PartSearch {
   readonly #entered = new Set<ts.Node>();
 
   constructor(
@@ -85,7 +78,7 @@ class PartSearch {
     // The constructor of a class may store its instance.
     const isNew = (object: AbstractObject): boolean => object.node === node && facts.classesOf(object).length === 0;
     if (values.every(isNew)) return withParts(this.#inCells(values, 0));
-    const parts = this.#inObjects(values, 0);
+    const parts = this.inObjects(values);
     const helper = parts === true ? this.#helperOf(node) : undefined;
     if (helper === undefined) return parts;
     this.#entered.add(helper);
@@ -113,7 +106,7 @@ class PartSearch {
     return isCode(only) && isDirect && !only.asteriskToken ? only : undefined;
   }
 
-  #inObjects(values: Values, depth: number): StateParts | undefined {
+  inObjects(values: Values, depth = 0): StateParts | undefined {
     // A promise stands beside its value, and is no part of a result.
     const objects = values.filter(({ name }) => name !== "Promise");
     const isRetained = (object: AbstractObject): boolean => this.retained.has(object);
@@ -121,13 +114,13 @@ class PartSearch {
     return depth > DEEPEST || objects.some(isRetained) || withParts(this.#inCells(objects, depth));
   }
 
-  #inCells(objects: Values, depth: number): readonly (readonly [string | null, StateParts | undefined])[] {
+  #inCells(objects: Values, depth: number): Alternatives {
     const cells = objects
       .flatMap(({ cells }) => [...cells])
       .filter(([name]) => name === KEYS || !name.startsWith(HIDDEN));
     const byName = Map.groupBy(cells, ([name]) => (name === ELEMENTS || name === KEYS ? null : name));
     const inCells = (held: typeof cells): StateParts | undefined =>
-      this.#inObjects([...new Set(held.flatMap(([, { values }]) => [...values]))], depth + 1);
+      this.inObjects([...new Set(held.flatMap(([, { values }]) => [...values]))], depth + 1);
     return [...byName].map(([name, held]) => [name, inCells(held)]);
   }
 }

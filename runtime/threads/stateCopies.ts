@@ -1,0 +1,113 @@
+/**
+ * Refuses the application's writes to its copies of a service's state. The plain class would see them, and a thread does not.
+ *
+ *     (await carts.open("ada")).items.push("tea"); // throws
+ */
+import { isAnyArrayBuffer, isDate, isMap, isSet } from "node:util/types";
+import type { CopiedState, PartsByName, StateParts } from "../../decorators/plainService.ts";
+import { NotSent } from "../client/notSent.ts";
+import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import { ByteWatch } from "./byteWatch.ts";
+
+type Call = (...values: readonly unknown[]) => Promise<unknown>;
+
+/** To search a list of at most this length again costs less than to remember it. */
+const SHORT_LIST = 8;
+
+export class StateCopies {
+  readonly #state: CopiedState | undefined;
+  readonly #bytes = new ByteWatch();
+
+  constructor(state: CopiedState | undefined) {
+    this.#state = state;
+  }
+
+  get events(): PartsByName | undefined {
+    return this.#state?.events;
+  }
+
+  /** Describes the calls of the handle that is one argument of a method, or of the constructor. */
+  callsOf(member: string, index: number): PartsByName | undefined {
+    return this.#state?.handles?.find((handle) => handle.member === member && handle.index === index)?.calls;
+  }
+
+  /** Wraps a method, unless the service hands out no state. */
+  guard(method: string, call: Call): Call {
+    if (this.#state === undefined) return call;
+    const parts = this.#state.results?.find(([name]) => name === method)?.[1];
+    const protect = parts && ((result: unknown) => (this.#freezeParts(result, parts, method), result));
+    return (...values) => {
+      const origin = this.#bytes.findChange();
+      if (origin !== undefined) return Promise.reject(changedBytes(method, origin));
+      return protect === undefined ? call(...values) : call(...values).then(protect);
+    };
+  }
+
+  /** @param name That of the event, or of the handle's method. */
+  protectArguments(values: readonly unknown[], name: string, calls: PartsByName): void {
+    for (const [other, parts] of calls)
+      if (other === null || other === name) this.#freezeParts(values, parts, name || "a callback");
+  }
+
+  #freezeParts(root: unknown, rootParts: StateParts, origin: string): void {
+    let searched: Map<StateParts, Set<object>> | undefined;
+    const visit = (value: unknown, parts: StateParts): void => {
+      if (!hasIdentity(value)) return;
+      if (parts === true) return this.#freezeDeeply(value, origin);
+      if (isBytes(value) || searched?.get(parts)?.has(value) === true) return;
+      for (const [name, inner] of parts) {
+        const held = name === null ? partsOf(value) : [Object.getOwnPropertyDescriptor(value, name)?.value];
+        // A copy may hold one list many times.
+        if (held.length > SHORT_LIST && value !== root)
+          (searched ??= new Map<StateParts, Set<object>>()).getOrInsertComputed(parts, () => new Set()).add(value);
+        for (const part of held) visit(part, inner);
+      }
+    };
+    visit(root, rootParts);
+  }
+
+  #freezeDeeply(root: object, origin: string): void {
+    const values = [root];
+    for (const value of values) {
+      // All objects of a copy are extensible, but those that have been visited.
+      if (!Object.isExtensible(value)) continue;
+      if (isBytes(value)) {
+        this.#bytes.watch(value, origin);
+        Reflect.preventExtensions(value);
+        continue;
+      }
+      for (const part of partsOf(value)) if (hasIdentity(part)) values.push(part);
+      // Freezing does not cover the entries of a collection, or the time of a date.
+      const writers = isMap(value) ? OF_MAP : isSet(value) ? OF_SET : isDate(value) ? OF_DATE : [];
+      for (const name of writers) Object.defineProperty(value, name, REFUSAL);
+      Object.freeze(value);
+    }
+  }
+}
+
+const OF_MAP = ["set", "delete", "clear", "getOrInsert", "getOrInsertComputed"];
+const OF_SET = ["add", "delete", "clear"];
+const OF_DATE = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"));
+const ADVICE = "Make it in a method of the service, or in a copy of your own.";
+
+const REFUSAL: PropertyDescriptor = {
+  value(): never {
+    throw new TypeError(`This is a copy of a service's state, so the change would be lost. ${ADVICE}`);
+  },
+};
+
+function changedBytes(method: string, origin: string): NotSent {
+  return new NotSent(
+    `${method} was not sent: the application has changed a typed array that it got from ${origin}. ` +
+      `That is a copy of the service's state, so the change is lost. ${ADVICE}`,
+  );
+}
+
+function isBytes(value: object): value is ArrayBufferView | ArrayBufferLike {
+  return ArrayBuffer.isView(value) || isAnyArrayBuffer(value);
+}
+
+function partsOf(value: object): readonly unknown[] {
+  if (isMap(value)) return [...value.keys(), ...value.values()];
+  return isSet(value) ? [...value] : Object.values(value);
+}

@@ -32,7 +32,7 @@ export class ByteWatch {
     this.#collected.register(value, watched);
   }
 
-  /** Returns the origin of an array that has changed. No array is reported twice. */
+  /** Returns the origin of an array that has changed. It then forgets all arrays, so that one mistake is reported once. */
   findChange(): string | undefined {
     if (this.#old.size > 0) this.#compareOld();
     if (this.#new.size > 0) {
@@ -41,6 +41,7 @@ export class ByteWatch {
     }
     const origin = this.#changed;
     this.#changed = undefined;
+    if (origin !== undefined) this.#old.clear();
     return origin;
   }
 

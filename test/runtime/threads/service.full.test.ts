@@ -87,6 +87,7 @@ describe("a service on threads", () => {
       ACCOUNTS.flatMap((_, index) => [1, 2].map((punches) => [index + punches, index, blank.length])),
     );
     for (const card of cards) card.fill(99);
+    await expect(tickets.punched("account-0", blank)).rejects.toThrow(/has changed a typed array/);
     expect([...(await tickets.punched("account-0", blank)).subarray(0, 2)]).toEqual([3, 0]);
   });
 

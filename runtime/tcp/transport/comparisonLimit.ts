@@ -4,7 +4,7 @@ import { FEW_DESCRIPTORS, hasFreeDescriptors, RESERVE } from "./freeDescriptors.
 
 /** Each comparison is free up to about the cost of its TLS handshake. A certificate may owe some time beyond that. */
 const MILLISECONDS = { each: 1000, free: 10, owed: 100 };
-/** The share of this process's time that one certificate may take. */
+/** The share of this thread's time that one certificate may take. */
 const SHARE = 0.05;
 
 let context: Context | undefined;
@@ -20,13 +20,14 @@ export class ComparisonLimit {
       throw new Error("the recent handshakes of its certificate have taken too long");
     if (!hasFreeDescriptors(RESERVE.timeLimit)) throw new Error(FEW_DESCRIPTORS);
     context = Object.assign(context ?? createContext(), { compare });
-    const before = process.cpuUsage(); // a pause of this process is not the peer's fault
+    // Neither a pause of this process nor the work of its other threads is the peer's fault.
+    const before = process.threadCpuUsage();
     try {
       return runInContext("compare()", context, { timeout: MILLISECONDS.each }) as T;
     } catch (cause) {
       throw new Error("the types of its messages are malformed, or take too long to compare", { cause });
     } finally {
-      const charged = process.cpuUsage(before).user / 1000 - MILLISECONDS.free;
+      const charged = process.threadCpuUsage(before).user / 1000 - MILLISECONDS.free;
       if (charged > 0) this.#repaid.set(certificate, repaid + charged / SHARE);
     }
   }

@@ -1,5 +1,4 @@
 /** The fuzzer of the links. A peer completes its handshake, and then sends a damaged batch to a process with hosts. */
-import { once } from "node:events";
 import * as fc from "fast-check";
 import { BATCH_HEADER_BYTES, LENGTH_BYTES } from "../../../../runtime/batches/batchFormat.ts";
 import { BatchWriter } from "../../../../runtime/batches/batchWriter.ts";
@@ -15,11 +14,12 @@ import {
   WATERMARK,
   WATERMARK_PASSED,
 } from "../../../../runtime/wire/reservedHandlers.ts";
+import { ComparisonLimit } from "../../../../runtime/tcp/transport/comparisonLimit.ts";
 import { frameOf } from "../../../../runtime/tcp/transport/frames.ts";
 import { byTier } from "../../../support/tier.ts";
 import { hub, rewrittenHub } from "../../parts/coordination/channels/hub.ts";
 import { banking, rewrittenBanking } from "../../host/banking.ts";
-import { closed, handshake, Network, select, send, until, type TestProcess } from "./network.ts";
+import { closed, handshake, introduce, Network, select, send, until, type TestProcess } from "./network.ts";
 
 interface Scene {
   readonly deployment: Deployment;
@@ -78,8 +78,13 @@ function bodyOf({ deployment }: Scene, messages: readonly Message[]): Buffer {
 let network: Network;
 beforeEach(() => {
   network = new Network();
+  // This limit hangs up after a long pause or garbage collection in a handshake. A real peer would dial again.
+  jest.spyOn(ComparisonLimit.prototype, "run").mockImplementation((_certificate, compare) => compare());
 });
-afterEach(() => network.close());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return network.close();
+});
 
 async function startTarget({ deployment, peer, target }: Scene): Promise<TestProcess> {
   const started = await network.start(deployment, target, { withHosts: true });
@@ -106,8 +111,7 @@ describe.each([
   async function offer(body: Uint8Array): Promise<{ read: readonly Message[]; isRefused: boolean }> {
     const socket = await network.intruder(target);
     incarnation++;
-    socket.write(handshake(deployment, peer, { incarnation, token: String(incarnation) }));
-    await once(socket, "data");
+    await introduce(socket, handshake(deployment, peer, { incarnation, token: String(incarnation) }));
     const link = [...target.transport.links].find((candidate) => candidate.peer.name === peer);
     socket.write(frameOf(body));
     while (link?.isConnected === true && link.streams.handled === 0) await new Promise(setImmediate);

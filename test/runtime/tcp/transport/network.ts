@@ -221,16 +221,20 @@ export function handshake(deployment: Deployment, name: string, changes: object 
   return Buffer.concat([jsonFrame(greetingOf(CLUSTER)), jsonFrame(hello)]);
 }
 
+/** Sends a handshake, and waits for the answer. Throws if the other end hangs up instead. */
+export async function introduce(socket: Socket, introduction: Buffer): Promise<void> {
+  socket.write(introduction);
+  const answer = await Promise.race([once(socket, "data"), closed(socket).then(() => undefined)]);
+  if (answer === undefined) throw new Error("The process has closed the connection without answering the handshake.");
+}
+
 /** Completes a handshake by hand, and then sends `bytes`. Resolves when the other end has closed the connection. */
 export async function intrude(
   socket: Socket,
   introduction: Buffer | undefined,
   ...bytes: readonly Uint8Array[]
 ): Promise<void> {
-  if (introduction !== undefined) {
-    socket.write(introduction);
-    await once(socket, "data");
-  }
+  if (introduction !== undefined) await introduce(socket, introduction);
   socket.write(Buffer.concat(bytes));
   await closed(socket);
 }

@@ -101,12 +101,15 @@ test("includes the error of a throwing invariant in the summary", () => {
 });
 
 test("checks an invariant once if both a role and the system declare it", () => {
-  asked.times = 0;
-  verify(undefined, [], { seeds: 1 });
-  const { times } = asked;
-  asked.times = 0;
-  verify(undefined, invariantsOf(Rota), { seeds: 1 });
-  expect(asked.times).toBe(times);
+  // The watchdog repeats a run that was slow, so the total depends on the machine.
+  const countChecks = (invariants: SystemDefinition["invariants"]): number => {
+    asked.inLatestReplay = 0;
+    verify(undefined, invariants, { seeds: 1 });
+    return asked.inLatestReplay;
+  };
+  const ofRoleAlone = countChecks([]);
+  expect(ofRoleAlone).toBeGreaterThan(0);
+  expect(countChecks(invariantsOf(Rota))).toBe(ofRoleAlone);
 });
 
 test("blames the rewrite, not an invariant, for a run that the original cannot produce", () => {

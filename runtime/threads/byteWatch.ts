@@ -9,18 +9,20 @@ interface Watched {
 }
 
 /** Each search compares all new arrays, and on average this many bytes of the older ones. */
-const BYTES_PER_SEARCH = 2048;
+const BYTES_PER_SEARCH = 1024;
 /** The cost of beginning a checksum, in bytes. */
-const OVERHEAD = 512;
+const OVERHEAD = 256;
 
 export class ByteWatch {
   readonly #new = new Set<Watched>();
-  /** In the order of their last comparison. */
   readonly #old = new Set<Watched>();
+  /** The older arrays are compared in turn. */
+  #cursor = this.#old.values();
+  /** Is negative after a long array, which the following searches pay for. */
   #credit = 0;
   #changed: string | undefined;
   readonly #collected = new FinalizationRegistry<Watched>((watched) => {
-    if (this.#new.delete(watched) || this.#old.delete(watched)) this.#isIntact(watched);
+    if (this.#new.delete(watched) || this.#old.delete(watched)) this.#compare(watched);
   });
 
   watch(value: ArrayBufferView | ArrayBufferLike, origin: string): void {
@@ -32,11 +34,14 @@ export class ByteWatch {
     this.#collected.register(value, watched);
   }
 
-  /** Returns the origin of an array that has changed. It then forgets all arrays, so that one mistake is reported once. */
+  /** Returns the origin of an array that has changed. It then forgets all arrays, so that one bug is reported once. */
   findChange(): string | undefined {
     if (this.#old.size > 0) this.#compareOld();
     if (this.#new.size > 0) {
-      for (const watched of this.#new) if (this.#isIntact(watched)) this.#old.add(watched);
+      for (const watched of this.#new) {
+        this.#compare(watched);
+        this.#old.add(watched);
+      }
       this.#new.clear();
     }
     const origin = this.#changed;
@@ -46,23 +51,17 @@ export class ByteWatch {
   }
 
   #compareOld(): void {
-    this.#credit += BYTES_PER_SEARCH;
-    let remaining = this.#old.size;
-    for (const watched of this.#old) {
-      const cost = watched.bytes.length + OVERHEAD;
-      if (remaining-- === 0) break;
-      if (cost > this.#credit) return;
-      this.#credit -= cost;
-      this.#old.delete(watched);
-      if (this.#isIntact(watched)) this.#old.add(watched);
+    this.#credit = Math.min(this.#credit, 0) + BYTES_PER_SEARCH;
+    for (let remaining = this.#old.size; remaining > 0 && this.#credit > 0; remaining--) {
+      const watched = this.#cursor.next().value ?? (this.#cursor = this.#old.values()).next().value;
+      if (watched === undefined) return;
+      this.#credit -= watched.bytes.length + OVERHEAD;
+      this.#compare(watched);
     }
-    this.#credit = 0;
   }
 
   /** An array that was transferred is empty, which is no write. */
-  #isIntact({ bytes, checksum, origin }: Watched): boolean {
-    const isIntact = bytes.length === 0 || crc32(bytes) === checksum;
-    if (!isIntact) this.#changed ??= origin;
-    return isIntact;
+  #compare({ bytes, checksum, origin }: Watched): void {
+    if (bytes.length > 0 && crc32(bytes) !== checksum) this.#changed ??= origin;
   }
 }

@@ -77,9 +77,7 @@ export class StateCopies {
         continue;
       }
       for (const part of partsOf(value)) if (hasIdentity(part)) values.push(part);
-      // Freezing does not cover the entries of a collection, or the time of a date.
-      const writers = isMap(value) ? OF_MAP : isSet(value) ? OF_SET : isDate(value) ? OF_DATE : [];
-      for (const name of writers) Object.defineProperty(value, name, REFUSAL);
+      for (const name of writersOf(value)) Object.defineProperty(value, name, REFUSAL);
       Object.freeze(value);
     }
   }
@@ -88,18 +86,25 @@ export class StateCopies {
 const OF_MAP = ["set", "delete", "clear", "getOrInsert", "getOrInsertComputed"];
 const OF_SET = ["add", "delete", "clear"];
 const OF_DATE = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"));
-const ADVICE = "Make it in a method of the service, or in a copy of your own.";
+const HELP = "Make it in a method of the service, or in a copy of your own.";
 
 const REFUSAL: PropertyDescriptor = {
   value(): never {
-    throw new TypeError(`This is a copy of a service's state, so the change would be lost. ${ADVICE}`);
+    throw new TypeError(`This is a copy of a service's state, so the change would be lost. ${HELP}`);
   },
 };
+
+/** Freezing does not cover the entries of a collection, or the time of a date. */
+function writersOf(value: object): readonly string[] {
+  if (isMap(value)) return OF_MAP;
+  if (isSet(value)) return OF_SET;
+  return isDate(value) ? OF_DATE : [];
+}
 
 function changedBytes(method: string, origin: string): NotSent {
   return new NotSent(
     `${method} was not sent: the application has changed a typed array that it got from ${origin}. ` +
-      `That is a copy of the service's state, so the change is lost. ${ADVICE}`,
+      `That is a copy of the service's state, so the change is lost. ${HELP}`,
   );
 }
 

@@ -13,7 +13,7 @@ it("reports a later change after a number of searches that is linear in the byte
   for (const [index, bytes] of arrays.entries()) watch.watch(bytes, String(index));
   expect(watch.findChange()).toBeUndefined();
   arrays[9]?.fill(1);
-  expect(Array.from({ length: 60 }, () => watch.findChange() ?? []).flat()).toEqual(["9"]);
+  expect(Array.from({ length: 100 }, () => watch.findChange() ?? []).flat()).toEqual(["9"]);
 });
 
 it("ignores the bytes beside a view, and a transfer", () => {

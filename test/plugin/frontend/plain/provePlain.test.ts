@@ -162,7 +162,7 @@ function proved(file: string): Extract<PlainVerdict, { kind: "proved" }> {
 }
 
 function resultsOf(file: string): object {
-  return Object.fromEntries(proved(file).service.state?.results ?? []);
+  return Object.fromEntries((proved(file).service.state?.results ?? []).map(([name, parts]) => [String(name), parts]));
 }
 
 function diagnosticsOf(file: string): Extract<PlainVerdict, { kind: "refused" }>["diagnostics"] {

@@ -5,6 +5,7 @@
  * Each entry file in DIST becomes a view of the bundle, so the tools that import one need not know of it.
  */
 import { readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join, posix, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
@@ -32,6 +33,19 @@ const withoutTypeScript = {
   },
 };
 
+/** Binds the exports of ts-morph once. esbuild would copy them for each importer, and call a getter at each use. */
+const withBoundTsMorph = {
+  name: "with-bound-ts-morph",
+  setup({ onResolve, onLoad }) {
+    const namespace = "bound";
+    onResolve({ filter: /^ts-morph$/, namespace: "file" }, ({ path }) => ({ path, namespace }));
+    onLoad({ filter: /^ts-morph$/, namespace }, ({ path }) => {
+      const names = Object.keys(createRequire(import.meta.url)(path));
+      return { contents: `export const { ${names.join(", ")} } = require("${path}");`, resolveDir: root };
+    });
+  },
+};
+
 /** Lets a module locate the package's other files as it would outside the bundle. */
 const withOwnLocation = {
   name: "with-own-location",
@@ -52,7 +66,7 @@ await build({
   outfile: join(dist, "plugin/bundle/compiler.cjs"),
   format: "cjs",
   banner: { js: '"use strict";' },
-  plugins: [withoutTypeScript, withOwnLocation],
+  plugins: [withoutTypeScript, withBoundTsMorph, withOwnLocation],
 });
 
 for (const entry of ENTRY_FILES) {

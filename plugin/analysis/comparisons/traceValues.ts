@@ -53,6 +53,8 @@ export class ValueTracer {
   readonly computed: { readonly handler: Handler; readonly term: Term }[] = [];
   readonly #protocol: Protocol;
   readonly #seen = new Map<Handler, Set<string>>();
+  /** Many terms read the same part of a field. */
+  readonly #seenState = new Set<string>();
   readonly #pending: (readonly [Handler, Term, ValuePart])[] = [];
 
   constructor(protocol: Protocol) {
@@ -110,6 +112,9 @@ export class ValueTracer {
   }
 
   #followState({ role }: Handler, field: string, part: ValuePart): void {
+    const key = JSON.stringify([role, field, part.path, part.isDeep]);
+    if (this.#seenState.has(key)) return;
+    this.#seenState.add(key);
     for (const writer of findRole(this.#protocol, role)?.handlers ?? [])
       for (const write of writesTo(writer, field))
         for (const [term, written] of findWritten(write, part)) this.#add(writer, term, written);

@@ -6,6 +6,7 @@ import { inferRewrites } from "./planner/inferRewrites.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { UnfinishedInitialisation } from "./core/interpreter/unfinishedInitialisation.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
+import { blameSharing } from "./frontend/blameSharing.ts";
 import { checkRootDir } from "./frontend/checkRootDir.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { explainExceededLimit } from "./frontend/explainExceededLimit.ts";
@@ -31,7 +32,7 @@ import { hasSummaries, needsPrecision } from "./needsPrecision.ts";
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const pass = timer(options);
   const read = pass("readProtocol", () => readProtocol(open, analysisOptionsOf(options)));
-  const language = pass("validateLanguage", () => validateLanguage(open));
+  const language = pass("validateLanguage", () => blameSharing(open, validateLanguage(open)));
   const requested = pass("readPlans", () => readPlans(open, analysedRoles(open)));
   const { plans } = requested;
   const protocol = withWrittenPredictors(dropSinks(read, plans), plans);

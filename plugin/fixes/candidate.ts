@@ -17,7 +17,7 @@ export interface FixContext {
   readonly texts: ReadonlyMap<string, string>;
   readonly localsAt: (span: Span) => readonly LocalVariable[];
   readonly loopBodyAt: (loop: Span) => Span | undefined;
-  readonly deepCopiesAt: (span: Span) => readonly Edit[];
+  readonly deepCopiesAt: (span: Span) => readonly Fix[];
 }
 
 /** Proposes candidate fixes for a diagnostic, best first. It must be cheap and does not validate them. */

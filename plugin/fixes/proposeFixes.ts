@@ -19,7 +19,6 @@ import { changeKey, dropPartitioning, separateBlocker } from "./changePartitioni
 
 /** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
-  RVN108: [cloneDefault],
   RVN201: [changeMoves],
   RVN205: [computeBefore, changeMoves],
   RVN206: [changeMoves],

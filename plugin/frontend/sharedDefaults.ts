@@ -1,134 +1,177 @@
 /**
- * Explains a change of a shared object by the spread that has put it into an entry. A spread copies one level, so every
- * player would have the same `items`:
+ * Explains a change of a shared object by the expression that has put it into an entry. A spread copies one level, so
+ * every player would have the same slot:
  *
- *     const DEFAULT = { level: 1, items: [] };
- *     this.players.set(id, { ...DEFAULT });
- *     this.players.get(id).items.push(item);
+ *     const DEFAULT = { level: 1, slots: [{ n: 0 }] };
+ *     this.players.set(id, { ...DEFAULT, slots: [...DEFAULT.slots] });   // the second spread is to blame
+ *     this.players.get(id).slots[0].n++;
  *
  * Only diagnostics use this file. The change is refused without it.
  */
 import { ts } from "ts-morph";
-import type { Edit } from "../diagnostics/diagnostic.ts";
+import type { Fix } from "../diagnostics/diagnostic.ts";
+import { cached } from "../model/lookUp.ts";
 import type { Provenance } from "../model/provenance.ts";
 import type { Span } from "../model/span.ts";
 import { isPlainData } from "./ahead/topLevelValues.ts";
-import { isAccess } from "./desugar/nodes.ts";
+import { isAccess, isAssignment } from "./desugar/nodes.ts";
+import { nameOf } from "./plain/pointsTo/evaluate.ts";
+import { PROTOTYPE, reachableFrom } from "./plain/pointsTo/heap.ts";
+import type { AbstractObject, PointsToGraph, Values } from "./plain/pointsTo/heap.ts";
 import type { OpenProject } from "./project/project.ts";
 import { resolveAlias } from "./syntax/declarationOf.ts";
-import { isOfStandardLibrary } from "./syntax/isOfStandardLibrary.ts";
 import { isWrapper } from "./syntax/references.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 import { nodeAround, nodesIn } from "./syntax/walk.ts";
 
-type Spread = ts.SpreadAssignment | ts.SpreadElement;
-
-/**
- * Finds a spread of a variable or a field that copies references to objects.
- *
- * @param mentions The expressions that may name `declaration`.
- * @param change A change of some part of its value. If that names the declaration itself, no spread is to blame.
- */
-export function findSpread(
-  checker: ts.TypeChecker,
-  declaration: ts.Node,
-  mentions: readonly ts.Node[],
-  change: ts.Node,
-): Spread | undefined {
-  const names = (node: ts.Node): boolean =>
-    resolveAlias(checker.getSymbolAtLocation(node), checker)?.valueDeclaration === declaration;
-  if (nodesIn(change).some(names)) return undefined;
-  return mentions
-    .flatMap((mention) => {
-      const spread = spreadAround(mention);
-      return spread !== undefined && names(mention) ? spread : [];
-    })
-    .find((spread) => ts.findAncestor(spread, runsLater) !== undefined && holdsObjects(checker, spread));
+/** The value of a variable or a field, in the result of a points-to analysis. */
+export interface SharedDefault {
+  readonly declaration: ts.Node;
+  /** Its objects, at any depth. */
+  readonly objects: ReadonlySet<AbstractObject>;
+  readonly heap: PointsToGraph;
+  /** The objects that the fields of the class may hold. */
+  readonly state: ReadonlySet<AbstractObject>;
 }
 
-/** Words a refusal that marks the spread. */
-export function describeSpread(
-  { checker, root }: OpenProject,
-  spread: Spread,
-  change: Span,
-): { readonly message: string; readonly details: { path: Provenance; scenario: string[]; help: string } } {
-  const copy = isCloneable(checker, spread)
-    ? "copy the inner objects too, for example with `structuredClone`, or create"
-    : "create";
-  const details = {
-    path: [
-      { what: "a spread copies only the first level", span: spanOf(spread, root) },
-      { what: "this changes an object that all copies hold", span: change },
-    ],
-    scenario: ["a change through one copy shows in all the others, but only within one process or thread."],
-    help: `${copy} the default in a function that returns new objects for each call.`,
+export interface Sharing {
+  /** An element or a property of a literal, an operand of a call, or an assigned value. */
+  readonly source: ts.Node;
+  readonly change: ts.Node;
+}
+
+/** Finds the expressions that store a reference to a part of a default, which a call then changes through that reference. */
+export function findSharing(checker: ts.TypeChecker, shared: SharedDefault): readonly Sharing[] {
+  const { declaration, objects, heap, state } = shared;
+  const valuesOf = (node: ts.Node): Values => [...(heap.values.get(operandOf(node)) ?? [])];
+  const writes = new Map<AbstractObject, ts.Node[]>();
+  for (const { kind, phase, node, objects: written } of [...heap.effects.values()].flat())
+    if (kind === "write" && phase === "call") for (const object of written) cached(writes, object, () => []).push(node);
+  const changes = changesWithin(objects, (object) =>
+    writes.get(object)?.find((write) => !startsAt(checker, calleeOf(write), declaration)),
+  );
+  // A copy that no field keeps is to blame only if the change goes through it.
+  const holders = reachableFrom([
+    ...state,
+    ...[...new Set(changes.values())].flatMap((change) => nodesIn(change)).flatMap(valuesOf),
+  ]);
+  const found = new Map<ts.Node, ts.Node>();
+  for (const holder of holders.difference(objects))
+    for (const [name, { values }] of holder.cells)
+      for (const part of values) {
+        const change = changes.get(part);
+        if (change === undefined) continue;
+        const supplies = (node: ts.Node): boolean =>
+          !valuesOf(node).includes(holder) && reachableFrom(valuesOf(node)).has(part);
+        for (const site of [holder.node, ...(writes.get(holder) ?? [])]) {
+          const source = sourcesAt(site, name).findLast(supplies);
+          if (source !== undefined && !found.has(source)) found.set(source, change);
+        }
+      }
+  return [...found].map(([source, change]) => ({ source, change }));
+}
+
+/** Words a refusal that marks the source. */
+export function describeSharing(
+  open: OpenProject,
+  { source, change }: Sharing,
+): {
+  readonly message: string;
+  readonly details: { path: Provenance; scenario: string[]; help: string; fixes: readonly Fix[] };
+} {
+  const isSpread = ts.isSpreadAssignment(source) || ts.isSpreadElement(source);
+  const fixes = deepCopyOf(open, source);
+  const what = isSpread ? "a spread copies only the first level" : "this passes on the same objects each time";
+  const copy = fixes.length > 0 ? "make a deep copy here with `structuredClone`, or create" : "create";
+  return {
+    message: isSpread
+      ? "the copies that this spread makes all share the objects inside them"
+      : "the values that are made from this expression all share an object",
+    details: {
+      path: [
+        { what, span: spanOf(source, open.root) },
+        { what: "this changes an object that all copies hold", span: spanOf(change, open.root) },
+      ],
+      scenario: ["a change through one copy shows in all the others, but only within one process or thread."],
+      help: `${copy} the default in a function that returns new objects for each call.`,
+      fixes,
+    },
   };
-  return { message: "the copies that this spread makes all share the objects inside them", details };
 }
 
-/** Proposes for each spread at a span the properties that copy its inner objects: `...DEFAULT, items: [...DEFAULT.items]`. */
-export function deepCopiesAt({ program, checker, root }: OpenProject, { file, start, end }: Span): readonly Edit[] {
-  const source = program.getSourceFile(`${root}/${file}`);
+/** Proposes a deep copy for each spread of an object within a span. */
+export function deepCopiesAt(open: OpenProject, { file, start, end }: Span): readonly Fix[] {
+  const source = open.program.getSourceFile(`${open.root}/${file}`);
   const spreads = source === undefined ? [] : nodesIn(nodeAround(source, start, end)).filter(ts.isSpreadAssignment);
-  return spreads.flatMap((spread) => {
-    const { expression, parent } = spread;
-    if (!isCloneable(checker, spread) || nodesIn(expression).some(ts.isCallExpression)) return [];
-    const overridden = parent.properties.flatMap(({ name }) => name?.getText() ?? []);
-    const copies = copyProperties(checker, expression.getText(), [checker.getTypeAtLocation(expression)], overridden);
-    return copies.length === 0 ? [] : { span: spanOf(spread, root), newText: [spread.getText(), ...copies].join(", ") };
-  });
+  return spreads.flatMap((spread) => deepCopyOf(open, spread));
 }
 
-/** @param types The type of `value`, followed by those of the objects around it. */
-function copyProperties(
-  checker: ts.TypeChecker,
-  value: string,
-  types: readonly [ts.Type, ...ts.Type[]],
-  overridden: readonly string[] = [],
-): readonly string[] {
-  return types[0].getProperties().flatMap((property) => {
-    const [{ name }, type] = [property, checker.getTypeOfSymbol(property)];
-    const isCopied = (type.flags & ts.TypeFlags.Object) !== 0 && !types.includes(type) && !overridden.includes(name);
-    if (!isCopied || !/^[A-Za-z_$][\w$]*$/.test(name)) return [];
-    const part = `${value}.${name}`;
-    if (checker.isArrayLikeType(type)) return `${name}: [...${part}]`;
-    const symbol = type.getSymbol();
-    const isBuiltIn = symbol?.declarations?.some(
-      (node) => ts.isInterfaceDeclaration(node) && isOfStandardLibrary(node),
-    );
-    if (isBuiltIn === true) return `${name}: new ${symbol?.name ?? ""}(${part})`;
-    return `${name}: { ${[`...${part}`, ...copyProperties(checker, part, [type, ...types])].join(", ")} }`;
-  });
-}
-
-function isSpread(node: ts.Node): node is Spread {
-  return ts.isSpreadAssignment(node) || (ts.isSpreadElement(node) && ts.isArrayLiteralExpression(node.parent));
-}
-
-function spreadAround(node: ts.Node): Spread | undefined {
-  if (ts.isSourceFile(node)) return undefined;
-  const { parent } = node;
-  if (isSpread(parent)) return parent;
-  return isAccess(parent) || isWrapper(parent) ? spreadAround(parent) : undefined;
-}
-
-function runsLater(node: ts.Node): boolean {
-  return ts.isFunctionLike(node) || ts.isPropertyDeclaration(node);
-}
-
-function holdsObjects(checker: ts.TypeChecker, spread: Spread): boolean {
-  const type = checker.getTypeAtLocation(spread.expression);
-  const properties = ts.isSpreadAssignment(spread) ? type.getProperties() : [];
-  const parts = [
-    ...properties.map((property) => checker.getTypeOfSymbol(property)),
-    ...checker.getIndexInfosOfType(type).map((index) => index.type),
+function deepCopyOf({ checker, root }: OpenProject, source: ts.Node): readonly Fix[] {
+  const operand = operandOf(source);
+  // A clone loses the class of an instance, and fails on a function.
+  if (!isPlainData(checker, checker.getTypeAtLocation(operand), new Set())) return [];
+  const name = ts.isShorthandPropertyAssignment(source) ? `${operand.getText()}: ` : "";
+  return [
+    {
+      title: "Copy the inner objects too, if the copies need not share their changes",
+      edits: [{ span: spanOf(operand, root), newText: `${name}structuredClone(${operand.getText()})` }],
+      // Only the author knows whether some code relies on the sharing.
+      addsAssumption: true,
+    },
   ];
-  const isObject = (part: ts.Type): boolean =>
-    part.isUnion() ? part.types.some(isObject) : (part.flags & ts.TypeFlags.Object) !== 0;
-  return parts.some(isObject);
 }
 
-/** A clone loses the class of an instance, and fails on a function. */
-function isCloneable(checker: ts.TypeChecker, { expression }: Spread): boolean {
-  return isPlainData(checker, checker.getTypeAtLocation(expression), new Set());
+/** Maps each of some objects to a change of it, or of an object that it holds at any depth. */
+function changesWithin(
+  objects: ReadonlySet<AbstractObject>,
+  changeOf: (object: AbstractObject) => ts.Node | undefined,
+): ReadonlyMap<AbstractObject, ts.Node> {
+  const holders = new Map<AbstractObject, AbstractObject[]>();
+  const changes = new Map<AbstractObject, ts.Node>();
+  for (const object of objects) {
+    const change = changeOf(object);
+    if (change !== undefined) changes.set(object, change);
+    for (const [name, { values }] of object.cells)
+      if (name !== PROTOTYPE) for (const part of values) cached(holders, part, () => []).push(object);
+  }
+  for (const [object, change] of changes)
+    for (const holder of holders.get(object) ?? []) if (!changes.has(holder)) changes.set(holder, change);
+  return changes;
+}
+
+/** Lists the expressions from which an allocation or a write may fill a cell. A later one overrides an earlier one. */
+function sourcesAt(site: ts.Node, cell: string): readonly ts.Node[] {
+  if (ts.isObjectLiteralExpression(site)) {
+    const index = site.properties.findLastIndex(({ name }) => name !== undefined && nameOf(name) === cell);
+    return site.properties
+      .slice(Math.max(index, 0))
+      .filter(({ name }) => name === undefined || (nameOf(name) ?? cell) === cell)
+      .map((property) => (ts.isPropertyAssignment(property) ? property.initializer : property));
+  }
+  if (ts.isArrayLiteralExpression(site)) return site.elements;
+  if (ts.isCallExpression(site) || ts.isNewExpression(site))
+    return [...(isAccess(site.expression) ? [site.expression.expression] : []), ...(site.arguments ?? [])];
+  if (ts.isPropertyDeclaration(site)) return site.initializer ? [site.initializer] : [];
+  return !ts.isSourceFile(site) && isAssignment(site.parent) ? [site.parent.right] : [];
+}
+
+function operandOf(node: ts.Node): ts.Node {
+  if (ts.isSpreadAssignment(node) || ts.isSpreadElement(node)) return node.expression;
+  return ts.isShorthandPropertyAssignment(node) ? node.name : node;
+}
+
+function calleeOf(write: ts.Node): ts.Node {
+  return ts.isCallExpression(write) ? write.expression : write;
+}
+
+/** Tests whether a path begins at a declaration, perhaps through local aliases. No copy is to blame for its changes. */
+function startsAt(checker: ts.TypeChecker, path: ts.Node, declaration: ts.Node): boolean {
+  const steps = new Set([path]);
+  for (const step of steps) {
+    const named = resolveAlias(checker.getSymbolAtLocation(step), checker)?.valueDeclaration;
+    if (named === declaration) return true;
+    if (isAccess(step) || isWrapper(step)) steps.add(step.expression);
+    else if (named !== undefined && ts.isVariableDeclaration(named) && named.initializer) steps.add(named.initializer);
+  }
+  return false;
 }

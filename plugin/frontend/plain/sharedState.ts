@@ -1,9 +1,10 @@
 /** Checks that no call changes what all keys share: the other fields, and the modules. */
 import { ts } from "ts-morph";
 import type { Code } from "../../diagnostics/catalog.ts";
+import { cached } from "../../model/lookUp.ts";
 import { isPlainData } from "../ahead/topLevelValues.ts";
 import { isAccess } from "../desugar/nodes.ts";
-import { describeSpread, findSpread } from "../sharedDefaults.ts";
+import { describeSharing, findSharing, type SharedDefault } from "../sharedDefaults.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
@@ -55,7 +56,9 @@ export function reportChangedFields(
   const cancels = (node: ts.Node): boolean =>
     ts.isCallExpression(node) && facts.libraryNameOf(node.expression) === "clearInterval";
   for (const [name, node] of changed) {
-    if (reportSpread(facts, refusals, "RVN301", facts.service.members.get(name)?.[0], node)) continue;
+    const declaration = facts.service.members.get(name)?.[0];
+    const objects = reachableFrom(facts.fieldValues(name), (object) => !facts.isService(object));
+    if (declaration !== undefined && reportSharing(facts, refusals, "RVN301", { declaration, objects })) continue;
     refusals.report(name, "RVN301", `all keys share \`${name}\`, which a call may change`, node, {
       label: "each thread would change its own copy",
       help: cancels(node)
@@ -65,19 +68,19 @@ export function reportChangedFields(
   }
 }
 
-/** Reports a change at the spread that has shared the changed object, if there is one. */
-function reportSpread(
-  { service: { open }, pointsTo }: ServiceFacts,
+/** Reports the changes of a default at the expressions that have shared the changed objects, if there are any. */
+function reportSharing(
+  { service: { open }, pointsTo: { heap }, state }: ServiceFacts,
   refusals: Refusals,
   code: Code,
-  declaration: ts.Node | undefined,
-  change: ts.Node,
+  { declaration, objects }: Pick<SharedDefault, "declaration" | "objects">,
 ): boolean {
-  const spread = declaration && findSpread(open.checker, declaration, [...pointsTo.heap.values.keys()], change);
-  if (spread === undefined) return false;
-  const { message, details } = describeSpread(open, spread, spanOf(change, open.root));
-  refusals.report(declaration, code, message, spread, details);
-  return true;
+  const found = findSharing(open.checker, { declaration, objects, heap, state });
+  for (const sharing of found) {
+    const { message, details } = describeSharing(open, sharing);
+    refusals.report(sharing.source, code, message, sharing.source, details);
+  }
+  return found.length > 0;
 }
 
 /** Something of a module that is safe only by the promise of `isolated`. */
@@ -136,6 +139,7 @@ export function checkModules(
   const frozen = facts.service.options.has("isolated") ? compared : [];
   const isFrozen = ({ kind, name }: AbstractObject, holder: Variable): boolean =>
     (kind === "object" || name === "Array") && frozen.includes(holder);
+  const isExplained = new Map<Variable, boolean>();
   for (const phase of ["call", "construct", "outside"] as const) {
     const isByCall = phase !== "outside";
     for (const { node, name, variable = node } of facts.effects("assign", phase)) {
@@ -158,7 +162,7 @@ export function checkModules(
           !facts.pointsTo.variables.isPathFrom(node, holder.declaration)
         )
           unread.push({ what: `an alias of the frozen \`${holder.name}\``, node });
-        else if (!isByCall || !reportSpread(facts, refusals, "RVN108", holder.declaration, node))
+        else if (!isByCall || !cached(isExplained, holder, () => reportSharing(facts, refusals, "RVN108", holder)))
           report(holder.name, node, holder.declaration, isByCall);
       }
   }

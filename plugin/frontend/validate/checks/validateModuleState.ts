@@ -1,13 +1,10 @@
 import { Node, type VariableDeclaration } from "ts-morph";
 import { isEvaluated, symbolOf } from "../../syntax/declarationOf.ts";
-import { describeSpread, findSpread } from "../../sharedDefaults.ts";
-import { spanOf } from "../../syntax/source/spanOf.ts";
-import { nodeAround } from "../../syntax/walk.ts";
 import type { LanguageCheck } from "../check.ts";
 import { isAtTop } from "../../read/roleCode.ts";
 
 /** Reports mutable module variables that a role uses (RVN108). */
-export const validateModuleState: LanguageCheck = ({ open, find, analysis, report }) => {
+export const validateModuleState: LanguageCheck = ({ find, analysis, report }) => {
   const reported = new Set<Node>();
   const mentions = find("names a variable of a module", (candidate) => variableOfModule(candidate) !== undefined);
   for (const node of mentions) {
@@ -16,15 +13,6 @@ export const validateModuleState: LanguageCheck = ({ open, find, analysis, repor
     const change = analysis.modifiedAt(variable.compilerNode);
     if (change === undefined) continue;
     reported.add(variable);
-    const file = open.program.getSourceFile(`${open.root}/${change.file}`);
-    const nodes = mentions.map(({ compilerNode }) => compilerNode);
-    const spread =
-      file && findSpread(open.checker, variable.compilerNode, nodes, nodeAround(file, change.start, change.end));
-    if (spread !== undefined) {
-      const { message, details } = describeSpread(open, spread, change);
-      report("RVN108", message, spanOf(spread, open.root), details);
-      continue;
-    }
     const message = `a role cannot use the mutable module variable \`${variable.getName()}\``;
     report("RVN108", message, node, {
       related: [

@@ -27,9 +27,13 @@ export function readPackage(folder: string | undefined): PackageJson {
  * the loaders agree on it. A manifest without a name, such as `dist/cjs/package.json`, only sets a module format.
  */
 export function packageOf(file: string): PackageJson {
+  return readPackage(packageFolderOf(file));
+}
+
+/** Returns the folder of {@link packageOf}, or the root of the file system. */
+export function packageFolderOf(file: string): string {
   const folder = dirname(file);
-  const found = readPackage(folder);
-  return found.name !== undefined || folder === dirname(folder) ? found : packageOf(folder);
+  return readPackage(folder).name !== undefined || folder === dirname(folder) ? folder : packageFolderOf(folder);
 }
 
 export function dependenciesOf({ dependencies, peerDependencies }: PackageJson): readonly string[] {

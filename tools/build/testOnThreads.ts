@@ -7,6 +7,7 @@ import { type CompileResult, type ProvedService, printPlainModule, provedAmong }
 import { ownModule } from "../../plugin/loader/ownModule.ts";
 import { abbreviate, LONGEST_SENTENCE } from "../verify/abbreviate.ts";
 import type { ThreadTestJob, ThreadTestReport } from "../verify/threads/job.ts";
+import { adviseRebuild } from "./adviseRebuild.ts";
 import { recordingsOfService } from "./recordedTests.ts";
 import { spawnJob } from "./spawnJob.ts";
 import { openEntry } from "./verificationCache.ts";
@@ -36,7 +37,7 @@ export function testOnThreads(compiled: CompileResult, onStart?: (name: string) 
     const entry = openEntry<ThreadTestReport>(compiled.folder, `threads-${name}`, job);
     if (entry.pass === undefined) onStart?.(name);
     const report = entry.pass ?? spawnTest(job);
-    const found = diagnose(report, service);
+    const found = adviseRebuild(diagnose(report, service), compiled, report.inputs);
     if (entry.pass === undefined && found.length === 0) entry.store(report);
     const diagnostics = found.filter((diagnostic) => !isDisabled(diagnostic, compiled.comments));
     return { name, report, cached: entry.pass !== undefined, diagnostics };

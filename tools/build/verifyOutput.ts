@@ -7,6 +7,7 @@ import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import type { CompileResult } from "../../plugin/internal.ts";
 import type { VerificationReport } from "../verify/worker/job.ts";
 import type { UnstableRoute } from "../verify/worker/routingStability.ts";
+import { adviseRebuild } from "./adviseRebuild.ts";
 import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
 import { diagnoseRecording } from "./recordedTests.ts";
 import { spawnVerifier } from "./spawnVerifier.ts";
@@ -41,7 +42,7 @@ function verifyFiles(compiled: CompileResult, onStart?: () => void, destination?
   if (known === undefined) onStart?.();
   const report = known ?? spawnVerifier(job);
   if (typeof report === "string") return { diagnostics: [diagnoseFailure(report, compiled)], cached: false };
-  const diagnostics = diagnoseReport(report, compiled);
+  const diagnostics = adviseRebuild(diagnoseReport(report, compiled), compiled, report.inputs);
   // A module that failed to load is missing from the inputs, so a cached result would outlive its repair.
   const isPass = report.skipped.length === 0 && diagnostics.every(({ severity }) => severity !== "error");
   if (known === undefined && isPass) entry.store(report);

@@ -34,14 +34,14 @@ export interface SharedDefault {
   readonly state: ReadonlySet<AbstractObject>;
 }
 
-export interface Sharing {
+export interface SharedReference {
   /** An element or a property of a literal, an operand of a call, or an assigned value. */
   readonly source: ts.Node;
   readonly change: ts.Node;
 }
 
 /** Finds the expressions that store a reference to a part of a default, which a call then changes through that reference. */
-export function findSharing(checker: ts.TypeChecker, shared: SharedDefault): readonly Sharing[] {
+export function findSharing(checker: ts.TypeChecker, shared: SharedDefault): readonly SharedReference[] {
   const { declaration, objects, heap, state } = shared;
   const valuesOf = (node: ts.Node): Values => [...(heap.values.get(operandOf(node)) ?? [])];
   const writes = new Map<AbstractObject, ts.Node[]>();
@@ -74,7 +74,7 @@ export function findSharing(checker: ts.TypeChecker, shared: SharedDefault): rea
 /** Words a refusal that marks the source. */
 export function describeSharing(
   open: OpenProject,
-  { source, change }: Sharing,
+  { source, change }: SharedReference,
 ): {
   readonly message: string;
   readonly details: { path: Provenance; scenario: string[]; help: string; fixes: readonly Fix[] };

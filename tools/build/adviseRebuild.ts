@@ -15,7 +15,7 @@ interface CompiledPackage {
 }
 
 /**
- * Adds to each counterexample the advice to rebuild such packages.
+ * Names such packages in the help of each counterexample.
  *
  * @param loaded The absolute paths of the files that the test has run.
  */

@@ -1,4 +1,4 @@
-/** Runs the points-to analysis on classes of which any method may be called. Arguments are left out, so it proves nothing. */
+/** Runs the points-to analysis on classes of which any method may be called. Arguments are omitted, so it proves nothing. */
 import { ts } from "ts-morph";
 import { evaluationOrder } from "../../desugar/modules.ts";
 import { nameOf, PointsTo } from "./evaluate.ts";

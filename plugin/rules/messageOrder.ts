@@ -55,6 +55,7 @@ import {
 import {
   haveOrder,
   inputsOf,
+  isReplyToClient,
   messagesOfInput,
   messagesOfOutput,
   orderingOfOutput,
@@ -72,7 +73,14 @@ import { findRole, movedEffects, type Protocol, type Role } from "../model/proto
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { sameTerm, type Term } from "../model/term.ts";
 import { groupPairs } from "../model/unorderedMessages.ts";
-import { describeInput, describeOutput, hasChosenKey, refuse, type CauseOfReordering } from "./messageOrderRefusals.ts";
+import {
+  describeInput,
+  describeOutput,
+  hasChosenKey,
+  refuse,
+  type CauseOfReordering,
+  type Conflicts,
+} from "./messageOrderRefusals.ts";
 import { narrowestPairs, undeclaredOf, type Reordering, type Undeclared } from "./neededDeclarations.ts";
 
 interface RoleWithPlan {
@@ -83,6 +91,9 @@ interface RoleWithPlan {
 }
 
 const SAME_SENDER: Equalities = [[SENDER, SENDER]];
+
+/** The conflicts of two messages multiply with each role that passes them on, so a refusal looks at no more than this. */
+const MAX_CONFLICTS = 1000;
 
 /**
  * Returns at most one refusal for each role, with all that the plan must declare. The other rules must have accepted
@@ -103,7 +114,8 @@ export function refuseReordering(
     const [first] = places;
     if (first === undefined) return [];
     const entries = groupPairs([...new Set(places.flatMap((place) => needed.get(place) ?? []))]);
-    return { ...refuse(plan, first.cause, { entries, key: needed.get(first)?.key ?? [] }), undeclared };
+    const key = needed.get(first)?.key ?? [];
+    return { ...refuse(plan, first.cause, { entries, key, conflicts: places.map(conflictsAt) }), undeclared };
   });
 }
 
@@ -115,7 +127,16 @@ export function refuseFirstReordering(
 ): readonly Diagnostic[] {
   const [first] = findUndeclared(protocol, plan, components);
   if (first === undefined) return [];
-  return [refuse(plan, first.cause, { entries: [], key: narrowestPairs([first]).get(first)?.key ?? [] })];
+  const key = narrowestPairs([first]).get(first)?.key ?? [];
+  return [refuse(plan, first.cause, { entries: [], key, conflicts: [conflictsAt(first)] })];
+}
+
+function conflictsAt({ causes }: Undeclared<CauseOfReordering>): Conflicts {
+  const found = causes()
+    .take(MAX_CONFLICTS)
+    .map(({ conflict }) => conflict)
+    .toArray();
+  return { found, isComplete: found.length < MAX_CONFLICTS };
 }
 
 function* findUndeclared(
@@ -156,14 +177,14 @@ function* checkInputs(planned: RoleWithPlan): Generator<Reordering<CauseOfReorde
   for (const pair of pairsOf(inputsOf(protocol, role))) {
     const sender = findOrderedSender(protocol, pair);
     if (sender === undefined) continue;
-    const causeGiven = (given: Equalities): CauseOfReordering | undefined => {
-      const known = [...SAME_SENDER, ...given];
-      const found = forkInFront(planned, pair, known) ?? forkAtEntry(planned, pair, known);
-      if (found === undefined) return undefined;
-      const [earlier, later] = [describeInput(pair[0]), describeInput(pair[1])];
-      return { kind: "fork", earlier, later, sender, receiver: role.name, ...found };
+    const [earlier, later] = [describeInput(pair[0]), describeInput(pair[1])];
+    const causesGiven = function* (given: Equalities): Generator<CauseOfReordering> {
+      for (const findForks of [forksInFront, forksAtEntry]) {
+        for (const found of findForks(planned, pair, [...SAME_SENDER, ...given]))
+          yield { kind: "fork", earlier, later, sender, receiver: role.name, ...found };
+      }
     };
-    yield { messages: () => [messagesOfInput(protocol, pair[0]), messagesOfInput(protocol, pair[1])], causeGiven };
+    yield { messages: () => [messagesOfInput(protocol, pair[0]), messagesOfInput(protocol, pair[1])], causesGiven };
   }
 }
 
@@ -172,45 +193,43 @@ interface ForkWithConflict {
   readonly conflict: OrderConflict;
 }
 
-function forkInFront(
+function* forksInFront(
   planned: RoleWithPlan,
   pair: readonly [ReceivingCode, ReceivingCode],
   given: Equalities,
-): ForkWithConflict | undefined {
+): Generator<ForkWithConflict> {
   const { protocol, role, plan, components } = planned;
   const [first, second] = [hopsInFront(components, pair[0]), hopsInFront(components, pair[1])];
-  if (findFork(first, second, given) === undefined) return undefined;
+  if (findFork(first, second, given) === undefined) return;
   for (const conflict of conflictsOfTargets(protocol, role, pair)) {
     const fork = findFork(first, second, [
       ...conflict.equalities,
       ...writtenColumns(plan, [...first, ...second], conflict),
       ...given,
     ]);
-    if (fork !== undefined) return { fork, conflict };
+    if (fork !== undefined) yield { fork, conflict };
   }
-  return undefined;
 }
 
 /** Considers only the role's own state. What the two activations send is left to {@link checkOutputs}. */
-function forkAtEntry(
+function* forksAtEntry(
   { role, components }: RoleWithPlan,
   pair: readonly [ReceivingCode, ReceivingCode],
   given: Equalities,
-): ForkWithConflict | undefined {
+): Generator<ForkWithConflict> {
   const [first, second] = [hopsAtEntry(components, pair[0].handler), hopsAtEntry(components, pair[1].handler)];
   const hops = [...first, ...second];
   // Keys bring the users of a cell to one partition. Fences order messages at a coordinator, but not replies.
   const isUnfenced = pair.some(({ request }) => request !== undefined) && hops.some(({ at }) => at === "coordinator");
   const staysInOrder = hops.every(({ component, isParked }) => component === hops[0]?.component && isParked !== true);
-  const isSafe = (field?: string): boolean =>
-    staysInOrder && !isUnfenced && !isWrittenDownstream(role, components, field);
-  if (isSafe()) return undefined;
+  const arrivesInOrder = staysInOrder && !isUnfenced;
+  const isSafe = (field?: string): boolean => arrivesInOrder && !isWrittenDownstream(role, components, field);
+  if (isSafe()) return;
   for (const conflict of conflictsInState(role, ...pair)) {
     if (isSafe(conflict.field)) continue;
     const fork = findFork(first, second, [...conflict.equalities, ...given]);
-    if (fork !== undefined) return { fork, conflict };
+    if (fork !== undefined) yield { fork, conflict };
   }
-  return undefined;
 }
 
 /** Repeatable forwards do not count, because their rule has proved that they commute. */
@@ -228,18 +247,14 @@ function* checkLoops(planned: RoleWithPlan): Generator<Reordering<CauseOfReorder
     const sends = outputsOf(protocol, { handler }).flatMap((output) => sendInLoops(planned, output));
     for (const [first, second] of pairsOf(sends)) {
       const { output, request, loop, isDivided } = first;
-      const isSameLoop = loop !== undefined && second.loop !== undefined && sameTerm(loop.key, second.loop.key);
-      const areUnrelated = !isSameLoop || output.receiver !== second.output.receiver;
-      // Two sends that every partition performs are left to checkOutputs.
-      if (first !== second && (isDivided || areUnrelated)) continue;
-      const causeGiven = (given: Equalities): CauseOfReordering | undefined => {
+      if (first !== second && !areInterleaved(first, second)) continue;
+      const causesGiven = function* (given: Equalities): Generator<CauseOfReordering> {
         for (const conflict of conflictsOfOutputs(protocol, [output, second.output])) {
           const needsSameEntry = loop !== undefined && areEqual(loop.key, loop.key, [...conflict.equalities, ...given]);
-          if (!needsSameEntry) return { kind: "loop", request, output, field: loop?.field, isDivided, conflict };
+          if (!needsSameEntry) yield { kind: "loop", request, output, field: loop?.field, isDivided, conflict };
         }
-        return undefined;
       };
-      yield { messages: () => messagesOfOutputs(protocol, first, second), causeGiven };
+      yield { messages: () => messagesOfOutputs(protocol, first, second), causesGiven };
     }
   }
 }
@@ -251,19 +266,28 @@ interface SendInLoop {
   readonly isDivided: boolean;
 }
 
+/** Tests whether one loop sends both to one receiver. Two sends that every partition performs are left to checkOutputs. */
+function areInterleaved(first: SendInLoop, second: SendInLoop): boolean {
+  if (first.isDivided || first.output.receiver !== second.output.receiver) return false;
+  if (first.loop === undefined || second.loop === undefined) return false;
+  return sameTerm(first.loop.key, second.loop.key);
+}
+
 /** Describes an output once for each enclosing loop whose order the partitioning has lost. */
 function sendInLoops({ protocol, plan, components }: RoleWithPlan, output: OutgoingMessage): readonly SendInLoop[] {
   if (output.kind !== "send" || orderingOfOutput(protocol, output) === "none") return [];
   const component = pathsOf(components, output)[0]?.at(-1)?.component;
   const request = plan.components.find(({ name }) => name === component?.name);
-  if (component === undefined || request === undefined || request.order !== undefined) return [];
+  if (component === undefined || request === undefined) return [];
+  if (request.order !== undefined) return [];
   const forward = component.forwards.find(
     ({ effects, handler }) => handler === output.handler.name && effects.includes(output.send.id),
   );
   // Partitions that each sort their own entries still send in no common order.
   const isDivided = sendsForEachEntry(component, output, forward);
   const lost = loopsOverEntries(component, output.send).filter(({ isSorted }) => isDivided || !isSorted);
-  return (lost.length === 0 && isDivided ? [undefined] : lost).map((loop) => ({ output, request, loop, isDivided }));
+  if (lost.length === 0 && isDivided) return [{ output, request, loop: undefined, isDivided }];
+  return lost.map((loop) => ({ output, request, loop, isDivided }));
 }
 
 function messagesOfOutputs(
@@ -291,16 +315,15 @@ function* checkOutputs(planned: RoleWithPlan): Generator<Reordering<CauseOfReord
   for (const [first, second] of pairsOf(routed)) {
     const { receiver } = first.output;
     if (second.output.receiver !== receiver) continue;
-    const causeGiven = (given: Equalities): CauseOfReordering | undefined => {
+    const causesGiven = function* (given: Equalities): Generator<CauseOfReordering> {
       for (const condition of conditionsOfOrder(role, first, second)) {
-        const found = forkOfOutputs(planned, first, second, [...condition, ...given]);
-        if (found === undefined) continue;
-        const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
-        return { kind: "fork", earlier, later, sender: role.name, receiver: receiver.name, ...found };
+        for (const found of forksOfOutputs(planned, first, second, [...condition, ...given])) {
+          const [earlier, later] = [describeOutput(role, first.output), describeOutput(role, second.output)];
+          yield { kind: "fork", earlier, later, sender: role.name, receiver: receiver.name, ...found };
+        }
       }
-      return undefined;
     };
-    yield { messages: () => messagesOfOutputs(protocol, first, second), causeGiven };
+    yield { messages: () => messagesOfOutputs(protocol, first, second), causesGiven };
   }
 }
 
@@ -317,19 +340,18 @@ function* conditionsOfOrder(role: Role, first: RoutedOutput, second: RoutedOutpu
     for (const { equalities } of conflictsInState(role, first.output, second.output)) yield equalities;
 }
 
-function forkOfOutputs(
+function* forksOfOutputs(
   planned: RoleWithPlan,
   first: RoutedOutput,
   second: RoutedOutput,
   given: Equalities,
-): ForkWithConflict | undefined {
-  if (findFork(first.path, second.path, given) === undefined) return undefined;
+): Generator<ForkWithConflict> {
+  if (findFork(first.path, second.path, given) === undefined) return;
   for (const conflict of conflictsOnPaths(planned, first, second)) {
     const columns = writtenColumns(planned.plan, [...first.path, ...second.path], conflict);
     const fork = findFork(first.path, second.path, [...conflict.equalities, ...columns, ...given]);
-    if (fork !== undefined) return { fork, conflict };
+    if (fork !== undefined) yield { fork, conflict };
   }
-  return undefined;
 }
 
 /**
@@ -353,7 +375,7 @@ function* conflictsOnPaths(
       yield { observer, equalities: [...equalities, addressees] };
   }
 
-  if (a.receiver.external && (a.kind === "reply" || b.kind === "reply")) {
+  if (isReplyToClient(a) || isReplyToClient(b)) {
     // A client knows to which request a reply belongs, and so needs no key in it.
     const sameActivation = [...keyColumnsOf(a.handler), SENDER].map((term) => [term, term] as const);
     if (a.handler === b.handler) yield { observer: a.receiver, equalities: sameActivation };

@@ -13,6 +13,7 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import type { OrderConflict } from "../analysis/paths/commutation.ts";
 import type { Fork, Hop } from "../analysis/paths/hops.ts";
 import type { OutgoingMessage, ReceivingCode } from "../analysis/paths/messages.ts";
+import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Role } from "../model/protocol.ts";
@@ -49,40 +50,56 @@ interface LostLoopOrder {
   readonly conflict: OrderConflict;
 }
 
+/** The ways in which the order of the messages at two places in the code may matter. */
+export interface Conflicts {
+  readonly found: readonly OrderConflict[];
+  readonly isComplete: boolean;
+}
+
 interface Needed {
   /** All that the plan of this role lacks. */
   readonly entries: readonly UnorderedMessages[];
   /** The columns that keep the two reported messages in order if they are equal. */
   readonly key: readonly string[];
+  /** Those of the two reported messages, and then those of all others that the entries cover. */
+  readonly conflicts: readonly Conflicts[];
 }
 
-export function refuse(plan: RequestedPlan, cause: CauseOfReordering, { entries, key }: Needed): Diagnostic {
-  const refusal = cause.kind === "fork" ? refuseFork(plan, cause, key) : refuseLoop(plan, cause);
+export function refuse(plan: RequestedPlan, cause: CauseOfReordering, { entries, key, conflicts }: Needed): Diagnostic {
+  const consequence = describeConflicts(conflicts.slice(0, 1));
+  const refusal =
+    cause.kind === "fork" ? refuseFork(plan, cause, key, consequence) : refuseLoop(plan, cause, consequence);
   // A service has no file that could hold the declaration.
   if (plan.isService === true || entries.length === 0) return refusal;
   const list = [
     `the plan of \`${plan.role}\` needs these entries:`,
     ...entries.map((entry) => `${printEntry(entry)},`),
   ].join("\n");
+  // The author vouches for every entry, although the two reported messages may be the harmless ones.
+  const ofAll = describeConflicts(conflicts);
+  const further = ofAll === consequence ? [] : [`for the messages of all these entries, ${ofAll}.`];
   const declare = "Then add the entries to the list `export const network` in the plan's file.";
   const otherwise = refusal.help === undefined ? "" : ` If the order matters, ${refusal.help}`;
   const help = `check that ${describeClaim(entries)} ${declare}${otherwise}`;
-  return { ...refusal, scenario: [...refusal.scenario, list], help };
+  return { ...refusal, scenario: [...refusal.scenario, list, ...further], help };
 }
 
 /** Says what must hold at the receivers for some entries to be true. */
 export function describeClaim(entries: readonly UnorderedMessages[]): string {
-  const keys = new Set(entries.map(({ unlessSame = [] }) => unlessSame.map((name) => `\`${name}\``).join(" or ")));
-  const [key = ""] = keys;
-  const sameKey = key === "" ? "" : `, if they differ in ${key}`;
-  const condition = keys.size > 1 ? ", unless they agree in `unlessSame`" : sameKey;
   const pairs = entries.some((entry) => entry.with !== undefined)
     ? " An entry with `with` takes one from each side."
     : "";
   return (
-    `the receiver stays correct when two messages of an entry arrive from one sender in either order${condition}.${pairs} ` +
+    `the receiver stays correct when two messages of an entry arrive from one sender in either order${describeCondition(entries)}.${pairs} ` +
     "An early one must wait or be repeated, and a late one must do no harm."
   );
+}
+
+function describeCondition(entries: readonly UnorderedMessages[]): string {
+  const keys = new Set(entries.map(({ unlessSame = [] }) => unlessSame.map((name) => `\`${name}\``).join(" or ")));
+  if (keys.size > 1) return ", unless they agree in `unlessSame`";
+  const [key = ""] = keys;
+  return key === "" ? "" : `, if they differ in ${key}`;
 }
 
 export function describeInput({ handler, request }: ReceivingCode): Message {
@@ -105,7 +122,7 @@ export function describeOutput(role: Role, output: OutgoingMessage): Message {
   }
 }
 
-function refuseFork(plan: RequestedPlan, reordering: ForkedPaths, key: Needed["key"]): Diagnostic {
+function refuseFork(plan: RequestedPlan, reordering: ForkedPaths, key: Needed["key"], consequence: string): Diagnostic {
   const { earlier, later, sender, receiver, fork, conflict } = reordering;
   const overtaken = earlier.name === later.name ? "an earlier one" : earlier.name;
   const message = headline(
@@ -124,13 +141,17 @@ function refuseFork(plan: RequestedPlan, reordering: ForkedPaths, key: Needed["k
       ...(requested === undefined ? [] : [{ message: "the plan requests that here", span: requested }]),
     ],
     scenario: [
-      `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`. With it, either may arrive first, and ${describeConflict(conflict)}.`,
+      `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`. With it, either may arrive first, and ${consequence}.`,
     ],
     help: plan.isService === true ? helpForService(conflict) : helpFor(plan, reordering, key),
   });
 }
 
-function refuseLoop(plan: RequestedPlan, { request, output, field, isDivided, conflict }: LostLoopOrder): Diagnostic {
+function refuseLoop(
+  plan: RequestedPlan,
+  { request, output, field, isDivided }: LostLoopOrder,
+  consequence: string,
+): Diagnostic {
   const { send, receiver } = output;
   const entries = field === undefined ? "the entries" : `\`${field}\``;
   // Partitions that each sort their own entries still send in no common order.
@@ -144,24 +165,39 @@ function refuseLoop(plan: RequestedPlan, { request, output, field, isDivided, co
     related: [{ message: "the plan requests the partitioning here", span: request.into?.span ?? request.nameSpan }],
     scenario: [
       "two partitions each insert an entry, and neither knows which was first.",
-      `\`${receiver.name}\` receives the messages in another order, and ${describeConflict(conflict)}.`,
+      `\`${receiver.name}\` receives the messages in another order, and ${consequence}.`,
     ],
     help:
       plan.isService === true ? `${sort}, or add \`order: "any"\` to \`@Service\` if any order will do.` : `${sort}.`,
   });
 }
 
-function describeConflict({ observer, field }: OrderConflict): string {
-  if (observer.isPort === true) return `the service behind \`${observer.name}\` may rely on their order`;
-  if (observer.external) return `the client \`${observer.name}\` may rely on their order`;
-  if (field === undefined) return `Riven cannot prove that they commute at \`${observer.name}\``;
-  return `their order may matter to \`${field}\` of \`${observer.name}\``;
+/** Names every field, because an author who saw only a harmless one would declare the messages unordered. */
+function describeConflicts(conflicts: readonly Conflicts[]): string {
+  const byObserver = Map.groupBy(
+    conflicts.flatMap(({ found }) => found),
+    ({ observer }) => observer,
+  );
+  const clauses = [...byObserver].flatMap(([observer, own]) => describeObserver(observer, own));
+  if (conflicts.some(({ isComplete }) => !isComplete)) clauses.push("there may be further conflicts");
+  return clauses.join(", and ");
+}
+
+function describeObserver({ name, isPort, external }: Role, conflicts: readonly OrderConflict[]): readonly string[] {
+  if (isPort === true) return [`the service behind \`${name}\` may rely on their order`];
+  if (external) return [`the client \`${name}\` may rely on their order`];
+  const fields = [...new Set(conflicts.flatMap(({ field }) => field ?? []))];
+  const clauses = fields.length === 0 ? [] : [`their order may matter to ${names(fields)} of \`${name}\``];
+  if (conflicts.some(({ field }) => field === undefined))
+    clauses.push(`Riven cannot prove that they commute at \`${name}\``);
+  return clauses;
 }
 
 /** Tests for a hop whose partition follows from a key that the compiler has chosen. */
 export function hasChosenKey({ components }: RequestedPlan, { component, at }: Hop): boolean {
   const request = components.find(({ name }) => name === component.name);
-  return typeof at !== "string" && request?.into !== undefined && request.by === undefined;
+  if (typeof at === "string" || request === undefined) return false;
+  return request.into !== undefined && request.by === undefined;
 }
 
 /** Says how to give both messages one path. */
@@ -181,23 +217,28 @@ function helpFor(plan: RequestedPlan, { fork, conflict, earlier, later }: Forked
   if (first.isParked === true || second.isParked === true)
     return `keep the code of ${name} with the state that it awaits.`;
   const isClient = observer.external && observer.isPort !== true;
-  if (isClient && hasChosenKey(plan, first) && key.length > 0)
+  const needsWrittenKey = key.length > 0 && hasChosenKey(plan, first);
+  if (isClient && needsWrittenKey)
     return `give ${name} a key with \`by\`. Only the messages for one key then keep their order.`;
   if (fork.every((hop) => hop !== undefined && rotatesAt(plan, hop))) return `give ${name} a key with \`by\`.`;
   const undivided = `do not partition ${name}.`;
   if (observer.isPort === true) return `call the port from a component that is not partitioned.`;
-  const hasKeys = typeof first.at !== "string" && typeof second.at !== "string";
+  const areAlike = earlier.name === later.name;
+  const isRoutedByKey = [first, second].every(({ at }) => typeof at !== "string");
   const lacksKey = key.length === 0 && conflict.columns !== undefined;
-  if (hasKeys && isClient && lacksKey)
-    return `put the key of ${name} into ${earlier.name === later.name ? "the message" : "both messages, in a column of the same name"}, or ${undivided}`;
-  return earlier.name === later.name ? undivided : `combine the two into one message, or ${undivided}`;
+  const clientNeedsKey = isClient && lacksKey;
+  if (isRoutedByKey && clientNeedsKey) {
+    const messages = areAlike ? "the message" : "both messages, in a column of the same name";
+    return `put the key of ${name} into ${messages}, or ${undivided}`;
+  }
+  return areAlike ? undivided : `combine the two into one message, or ${undivided}`;
 }
 
 /** Tests for a component whose partitions take turns, because the plan gives it no key. */
 function rotatesAt({ components }: RequestedPlan, { component, at }: Hop): boolean {
-  return (
-    at === "any" && components.some(({ name, by, moves }) => name === component.name && !by && moves !== undefined)
-  );
+  const request = components.find(({ name }) => name === component.name);
+  if (at !== "any" || request === undefined) return false;
+  return request.by === undefined && request.moves !== undefined;
 }
 
 /** A service has one component, and no plan in which to move code or to name messages. */

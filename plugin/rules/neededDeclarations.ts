@@ -16,24 +16,26 @@ import { covers, printMessageType, type UnorderedMessages, type UnorderedPair } 
 export interface Reordering<Cause> {
   /** Lists the messages that each place may send or receive. */
   readonly messages: () => readonly [readonly NamedMessage[], readonly NamedMessage[]];
-  /** Returns undefined if the equalities keep the two in order. */
-  readonly causeGiven: (equalities: Equalities) => Cause | undefined;
+  /** Yields nothing if the equalities keep the two in order. */
+  readonly causesGiven: (equalities: Equalities) => Generator<Cause>;
 }
 
 /** A reordering of two named messages that no entry permits. */
 export interface Undeclared<Cause> {
   readonly pair: readonly [NamedMessage, NamedMessage];
   readonly cause: Cause;
+  /** Yields `cause` and all others. */
+  readonly causes: () => Generator<Cause>;
   /** Tests whether the two keep their order if they also agree in these columns. */
   readonly isKeptBy: (columns: readonly string[]) => boolean;
 }
 
 /** Two messages must keep their order only if no entry permits otherwise, so they agree in the columns of all entries. */
 export function* undeclaredOf<Cause>(
-  { messages, causeGiven }: Reordering<Cause>,
+  { messages, causesGiven }: Reordering<Cause>,
   declared: readonly UnorderedMessages[],
 ): Generator<Undeclared<Cause>> {
-  const unconditional = causeGiven([]);
+  const [unconditional] = causesGiven([]);
   if (unconditional === undefined) return;
   const pairs = productOf(...messages());
   if (pairs.length === 0) throw new Error("Two messages that may change places have no names.");
@@ -41,10 +43,16 @@ export function* undeclaredOf<Cause>(
     const entries = declared.filter((entry) => covers(entry, ...pair));
     if (entries.some(({ unlessSame }) => unlessSame === undefined)) continue;
     const same = entries.flatMap(({ unlessSame = [] }) => unlessSame);
-    const causeWith = (columns: readonly string[]): Cause | undefined =>
-      causeGiven([...same, ...columns].map((column) => [pair[0].valueOf(column), pair[1].valueOf(column)]));
-    const cause = same.length === 0 ? unconditional : causeWith([]);
-    if (cause !== undefined) yield { pair, cause, isKeptBy: (columns) => causeWith(columns) === undefined };
+    const causesWith = (columns: readonly string[]): Generator<Cause> =>
+      causesGiven([...same, ...columns].map((column) => [pair[0].valueOf(column), pair[1].valueOf(column)]));
+    const [cause] = same.length === 0 ? [unconditional] : causesWith([]);
+    if (cause === undefined) continue;
+    yield {
+      pair,
+      cause,
+      causes: () => causesWith([]),
+      isKeptBy: (columns) => causesWith(columns).next().done === true,
+    };
   }
 }
 

@@ -22,6 +22,7 @@ import { byField, inferFootprint, type StateAccess } from "../footprints/inferFo
 import {
   firstEffectOf,
   haveOrder,
+  isReplyToClient,
   orderingOfOutput,
   outputsOf,
   productOf,
@@ -74,7 +75,7 @@ export function* conflictsOfTargets(
   for (const [a, b] of productOf(outputsOf(protocol, first), outputsOf(protocol, second))) {
     if (a.receiver !== b.receiver) continue;
     // The caller's runtime matches a reply to its request, so only the state above relates it to another activation.
-    if (a.receiver.external && (a.kind === "reply" || b.kind === "reply")) continue;
+    if (isReplyToClient(a) || isReplyToClient(b)) continue;
     const orderings = [orderingOfOutput(protocol, a), orderingOfOutput(protocol, b)] as const;
     if (haveOrder(...orderings)) yield* conflictsOfOutputs(protocol, [a, b], { ...search, relays: search.relays + 1 });
   }
@@ -142,10 +143,10 @@ function* conflictsInSequence(
     accessesOf(role, target).filter(({ write }) => INSERTING.has(write));
   for (const [{ cell: a }, { cell: b }] of productOf(insertionsOf(first), insertionsOf(second))) {
     const depth = a.keys.length - 1;
-    const [key, other] = [a.keys[depth], b.keys[depth]];
     const mayShareCollection = a.field === b.field && a.keys.length === b.keys.length;
-    if (!mayShareCollection || key === undefined || other === undefined) continue;
-    const areProperties = depth > 0 && writtenKey(key) !== undefined && writtenKey(other) !== undefined;
+    if (!mayShareCollection || depth < 0) continue;
+    const lastKeys = [...a.keys.slice(depth), ...b.keys.slice(depth)];
+    const areProperties = depth > 0 && lastKeys.every((key) => writtenKey(key) !== undefined);
     if (areProperties || !isOrderRead(protocol, role, a.field, depth, search)) continue;
     yield { observer: role, field: a.field, equalities: a.keys.slice(0, depth).map((outer, i) => [outer, b.keys[i]]) };
   }

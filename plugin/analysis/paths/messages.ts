@@ -55,6 +55,10 @@ export type OutgoingMessage = { readonly handler: Handler; readonly receiver: Ro
  */
 export type Ordering = "one-way" | "follows" | "sequenced" | "none";
 
+export function isReplyToClient({ kind, receiver }: OutgoingMessage): boolean {
+  return kind === "reply" && receiver.external;
+}
+
 export function haveOrder(first: Ordering, second: Ordering): boolean {
   const hasOneWay = first === "one-way" || second === "one-way";
   const areOrderedRequests = first !== "none" && second !== "none";
@@ -233,7 +237,8 @@ export function valueSent(
   const [role, sent] = [findRole(protocol, handler.role), sentAs(send, term)];
   if (role === undefined || sent?.kind !== "read") return sent;
   const [key] = sent.cell.keys;
-  if (key?.kind !== "element" || key.of.kind !== "read" || key.of.cell.field !== sent.cell.field) return sent;
+  if (key?.kind !== "element" || key.of.kind !== "read") return sent;
+  if (key.of.cell.field !== sent.cell.field) return sent;
   const state = { role, fields: new Set([sent.cell.field]) };
   return isOwnKey(sent, key.of, state) && isInEveryEntry(role, sent.cell) ? key : sent;
 }

@@ -47,10 +47,10 @@ function revealedBy(
   const { accesses, opaque } = inferFootprint(role, handler);
   if (opaque.length > 0) return undefined;
   const reads = accesses.filter(({ write, cell }) => write === undefined && cell.field === field);
-  if (depth > 0)
-    return reads.some(({ cell }) => cell.keys.length <= depth && ["order", "value"].includes(cell.aspect))
-      ? undefined
-      : [];
+  if (depth > 0) {
+    const isReadWhole = reads.some(({ cell }) => cell.keys.length <= depth && ["order", "value"].includes(cell.aspect));
+    return isReadWhole ? undefined : [];
+  }
   const scanned = { field, depth, state: { role, fields: new Set([field]) } };
   if (!reads.some(({ cell }) => isScan(cell, scanned))) return [];
   const sent: SentForEntry[] = [];
@@ -59,8 +59,9 @@ function revealedBy(
     const outputs = outputsOf(protocol, { handler }).filter((output) => output.kind === "send" && output.send === send);
     const key = loops[0]?.variable;
     // An enclosing loop, or one without a collection, could carry the order in a way that no term shows.
-    const isOverEntries = key?.of.kind === "read" && isScan(key.of.cell, scanned) && loops.length === iterations.length;
-    if (!isOverEntries || outputs.length !== send.roles.length) return undefined;
+    const isOverEntries = key?.of.kind === "read" && isScan(key.of.cell, scanned);
+    if (!isOverEntries || loops.length !== iterations.length) return undefined;
+    if (outputs.length !== send.roles.length) return undefined;
     sent.push(...outputs.map((output) => ({ output, key })));
   }
   return observesOrder(handler, scanned) ? undefined : sent;

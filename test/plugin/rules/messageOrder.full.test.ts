@@ -321,6 +321,39 @@ it.each<Case>([
   expect(errorsOf(members, planWith(components))).toEqual([]);
 });
 
+describe("the fields that a refusal names", () => {
+  const STATE =
+    "private updates = 0; private latest = 0; @Ask() stats(): number[] { return [this.updates, this.latest]; }";
+  const MOVED = "@On() moved(m: Row): void { this.updates++; this.rows.set(m.key, m.value); this.latest = m.key; }";
+  const GONE = "@On() gone(_: Row): void { this.updates++; }";
+  const notesOf = (members: Members): string | undefined => errorsOf(members, planWith(BY_KEY))[0]?.scenario.join("\n");
+
+  it.each([
+    ["a handler", act("this.mirror.moved(m);")],
+    ["a loop", dump(forEachRow("this.mirror.moved({ key, value });"))],
+  ])("are all that messages from %s use under different keys", (_, server) => {
+    expect(notesOf({ server, mirror: STATE + MOVED })).toContain("may matter to `updates` and `latest` of `Mirror`.");
+  });
+
+  it("include those of the other messages that it asks to declare", () => {
+    const notes = notesOf({ server: act("this.mirror.gone(m); this.mirror.moved(m);"), mirror: STATE + MOVED + GONE });
+    expect(notes).toContain("arrive first, and their order may matter to `updates` of `Mirror`.");
+    expect(notes).toContain("all these entries, their order may matter to `updates` and `latest` of `Mirror`.");
+  });
+
+  it("include those of a role to which the receiver passes the messages on", () => {
+    const gateway = pass("this.seen.set(0, m.key); this.mirror.moved(m);");
+    expect(notesOf({ server: PASS, gateway, mirror: STATE + MOVED })).toContain(
+      "`seen` of `Gateway`, and their order may matter to `updates` and `latest` of `Mirror`.",
+    );
+  });
+
+  it("are said to be incomplete if the messages multiply in a cycle", () => {
+    const gateway = pass(["a", "b", "c", "d", "e", "f"].map((id) => `this.gateways.at("${id}").pass(m);`).join(""));
+    expect(notesOf({ server: PASS, gateway })).toContain("there may be further conflicts");
+  });
+});
+
 describe("a list of unordered messages", () => {
   const TWO_WRITES = {
     server: act("this.mirror.drop({ key: m.value, value: m.key }); this.mirror.set({ key: m.value, value: m.key });"),

@@ -90,7 +90,7 @@ const HELP = "Make it in a method of the service, or in a copy of your own.";
 
 const REFUSAL: PropertyDescriptor = {
   value(): never {
-    throw new TypeError(`This is a copy of a service's state, so the change would be lost. ${HELP}`);
+    throw new TypeError(`This is a copy of data that a service still uses, so the change would be lost. ${HELP}`);
   },
 };
 
@@ -104,7 +104,7 @@ function writersOf(value: object): readonly string[] {
 function changedBytes(method: string, origin: string): NotSent {
   return new NotSent(
     `${method} was not sent: the application has changed a typed array that it got from ${origin}. ` +
-      `That is a copy of the service's state, so the change is lost. ${HELP}`,
+      `That is a copy of data that the service still uses, so the change is lost. ${HELP}`,
   );
 }
 

@@ -8,6 +8,7 @@ import { isScalar, membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
 import type { AbstractObject, SideEffect } from "./pointsTo/heap.ts";
+import { readAfterSend } from "./readAfterSend.ts";
 import { lastingAmong, retainedAt } from "./retainedState.ts";
 import { resultTypeOf, type FunctionCode } from "./serviceClass.ts";
 import { merge, mergeByName, PartSearch, withoutPrimitives, withParts } from "./stateParts.ts";
@@ -56,14 +57,16 @@ function inArguments(facts: ServiceFacts, { node }: SideEffect): StateParts | un
   const method = methods.values().find((own) => own === code);
   const written = ts.isCallExpression(node) ? node.arguments : [];
   const operands = [...(facts.pointsTo.heap.sent.get(node) ?? [])];
+  const read = readAfterSend(facts, node);
+  const search = (retained: ReadonlySet<AbstractObject>): PartSearch => new PartSearch(facts, retained.union(read));
   return withParts(
     operands.map(([position, values]) => {
       const name = position === undefined ? null : String(position);
       const operand = position === undefined ? undefined : written[position];
       const isWritten = operand !== undefined && values.isSubsetOf(new Set(facts.valuesOf(operand)));
-      if (!isWritten) return [name, new PartSearch(facts, lastingAmong(facts, [...values])).inObjects([...values])];
+      if (!isWritten) return [name, search(lastingAmong(facts, [...values])).inObjects([...values])];
       const retained = method ? retainedAt(facts, method, operand) : lastingAmong(facts, facts.valuesOf(operand));
-      const parts = new PartSearch(facts, retained).inExpression(operand);
+      const parts = search(retained).inExpression(operand);
       return [name, parts && withoutPrimitives(parts, [open.checker.getTypeAtLocation(operand)], open.checker)];
     }),
   );

@@ -207,6 +207,20 @@ export class ServiceFacts {
     return [...reached];
   }
 
+  #callers: Map<ts.Node | undefined, ts.Node[]> | undefined;
+
+  /** Lists the places in the code that may call a function. The application's calls stand at the method itself. */
+  callersOf(code: ts.Node | undefined): readonly ts.Node[] {
+    if (this.#callers === undefined) {
+      this.#callers = new Map();
+      for (const [site, callees] of this.pointsTo.heap.callees)
+        for (const callee of callees)
+          if (site !== callee && site !== ts.getNameOfDeclaration(callee as ts.Declaration))
+            cached(this.#callers, callee, () => []).push(site);
+    }
+    return this.#callers.get(code) ?? [];
+  }
+
   effectsOf(root: ts.Node): readonly SideEffect[] {
     const { effects } = this.pointsTo.heap;
     const all = this.codeRunBy(root).flatMap((code) => nodesIn(code).flatMap((node) => effects.get(node) ?? []));

@@ -87,7 +87,7 @@ const services: BuiltServices = {
         },
         lobby: {parameters: [], route: {kind: "concatenate", field: "rooms"}}
       },
-      state: {events: [["update", [["2", [["positions", [[null, true]]], ["coin", true]]]]]]},
+      state: {events: [["update", [["2", true]]]]},
       definitions: {},
       ports: [],
       constants: [{name: "config", file: "samples/game/config.ts", value: config}],
@@ -107,4 +107,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum a6e46416
+// riven checksum 13e661c7

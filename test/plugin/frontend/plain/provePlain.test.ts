@@ -75,6 +75,20 @@ const DESCRIBED = {
       @Ask() save(id: string): void { this.store.save(id, this.rooms.get(id)!); this.store.log({ seats: [] }); }
       @Ask() watch(id: string, blank: Notify, later: Notify): void { blank({ seats: [] }); setTimeout(later, 1, this.rooms.get(id)!); }`,
   }),
+  "readLater.ts": sourceOf({
+    module:
+      "interface Row { id?: number; tags: string[] } type Store = Record<'stamp' | 'help' | 'each' | 'drop' | 'copy', (row: Row) => Promise<void>>;",
+    base: "EventEmitter",
+    members: `private rows = new Map<string, number>();
+      constructor(private store: Store) { super(); }
+      private async help(row: Row): Promise<void> { await this.store.help(row); }
+      @Ask() async stamp(id: string) { const row: Row = { tags: [] }; await this.store.stamp(row); this.rows.set(id, row.id ?? 0); }
+      @Ask() async helped() { const tags: string[] = []; await this.help({ tags }); return tags.length; }
+      @Ask() async poll() { const row: Row = { tags: [] }; while (row.id === undefined) await this.store.each(row); }
+      @Ask() async drop() { const row: Row = { tags: [] }; row.id = 1; await this.store.drop(row); }
+      @Ask() async copy() { const row: Row = { tags: [] }; await this.store.copy(structuredClone(row)); return row.id; }
+      @Ask() leave(): boolean { const event = { isCancelled: false }; this.emit("leaving", event); return event.isCancelled; }`,
+  }),
   "durable.ts": sourceOf({
     module: 'import { Every } from "riven";',
     base: "EventEmitter",
@@ -265,6 +279,16 @@ describe("the description of a service", () => {
       { member: "constructor", index: 0, calls: [["save", [["1", true]]]] },
       { member: "watch", index: 2, calls: [[null, [["0", true]]]] },
     ]);
+  });
+
+  it("marks what a method may read after it has sent it, and nothing that it has dropped or copied", () => {
+    const { events, handles: [store] = [] } = proved("readLater.ts").service.state ?? {};
+    expect(events).toEqual([["leaving", [["1", true]]]]);
+    expect(Object.fromEntries(store?.calls ?? [])).toEqual({
+      stamp: [["0", true]],
+      help: [["0", [["tags", true]]]],
+      each: [["0", true]],
+    });
   });
 
   it("marks the state that a durable service hands out, and refuses its filled argument", () => {

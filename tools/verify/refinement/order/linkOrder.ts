@@ -11,7 +11,9 @@ export class LinkOrder {
   readonly #run: SimulatedRun;
   readonly #graph: ActivationGraph;
   readonly #replay: Replayed;
-  /** The messages that have begun a round on a coordinator. */
+  /** The activations that have run on a coordinator. */
+  readonly #rounds: ReadonlySet<Activation>;
+  /** The messages that have begun those. */
   readonly #coordinated: ReadonlySet<LogicalMessage | undefined>;
   readonly #reached = new Map<Activation, ReadonlySet<number>>();
 
@@ -22,6 +24,7 @@ export class LinkOrder {
     const rounds = run.activations.filter(({ fragments }) =>
       fragments.some(({ handler }) => coordinationKind(handler) !== undefined),
     );
+    this.#rounds = new Set(rounds);
     this.#coordinated = new Set(rounds.map(consumedBy));
   }
 
@@ -47,7 +50,10 @@ export class LinkOrder {
   #isSentBefore(first: LogicalMessage, second: LogicalMessage): boolean {
     const [a, b] = [first.sender, second.sender];
     if (a === undefined || b === undefined) return first.id < second.id;
-    if (a === b) return first.origin === second.origin ? first.id < second.id : this.#sendsInOrder(a, first, second);
+    if (a === b) {
+      const isAsInOriginal = first.origin === second.origin && !this.#rounds.has(a);
+      return isAsInOriginal ? first.id < second.id : this.#sendsInOrder(a, first, second);
+    }
     const reached = entry(this.#reached, a, () => reachedFrom(this.#graph.numberOf(a), this.#graph.successors));
     if (reached.has(this.#graph.numberOf(b))) return true;
     // Activations that share no state still follow the order of their own messages.
@@ -55,7 +61,7 @@ export class LinkOrder {
     return cause !== undefined && other !== undefined && this.keeps(cause, other);
   }
 
-  /** Several instances have sent the messages of one activation, so only the original knows their order. */
+  /** Only the original knows the order of messages that several instances have sent, or a loop over borrowed entries. */
   #sendsInOrder(sender: Activation, first: LogicalMessage, second: LogicalMessage): boolean {
     const sent = (this.#replay.steps.get(sender)?.sent ?? []).map(({ from, destination: to, handler, payload }) =>
       printMessage({ from, to, handler, payload }),

@@ -30,10 +30,10 @@ const CASES: readonly Case[] = [
   { protocol: "paxos", command: "build", target: 4.5 },
   { protocol: "paxos", command: "build", isRepeated: true, target: 0.3 },
   { protocol: "paxos", command: "plan --quick", target: 6 },
-  { protocol: "pbft", command: "check", target: 3 },
+  { protocol: "pbft", command: "check", target: 2.5 },
   { protocol: "pbft", command: "build", target: 8 },
-  { protocol: "exchange", command: "check", target: 4 },
-  { protocol: "many-roles", command: "check", target: 7 },
+  { protocol: "exchange", command: "check", target: 2.5 },
+  { protocol: "many-roles", command: "check", target: 2.5 },
 ];
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);

@@ -8,6 +8,14 @@ import { helpOf, type Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { type CompileResult, readInputFiles } from "../../plugin/internal.ts";
 import { packageFolderOf, readPackage } from "../../plugin/loader/packageOf.ts";
 
+type Location = Pick<CompileResult, "folder" | "root">;
+
+interface RebuildAdvice {
+  readonly cause: string;
+  readonly help: string;
+  readonly isCertain: boolean;
+}
+
 interface CompiledPackage {
   readonly folder: string;
   /** An analysed source is newer than all compiled files that ran. A checkout or a cache can hide that. */
@@ -21,28 +29,32 @@ interface CompiledPackage {
  */
 export function adviseRebuild(
   diagnostics: readonly Diagnostic[],
-  { folder, root }: Pick<CompileResult, "folder" | "root">,
+  compiled: Location,
   loaded: readonly string[],
 ): readonly Diagnostic[] {
   if (!diagnostics.some(({ code }) => code === "RVN432")) return diagnostics;
+  const advice = findRebuildAdvice(compiled, loaded);
+  if (advice === undefined) return diagnostics;
+  return diagnostics.map((diagnostic) => {
+    if (diagnostic.code !== "RVN432") return diagnostic;
+    const otherwise = advice.isCertain ? "" : ` If this error stays, ${helpOf(diagnostic)}`;
+    return { ...diagnostic, scenario: [...diagnostic.scenario, advice.cause], help: advice.help + otherwise };
+  });
+}
+
+/** Returns undefined unless a test has run the compiled files of a workspace package. */
+export function findRebuildAdvice({ folder, root }: Location, loaded: readonly string[]): RebuildAdvice | undefined {
   const packages = compiledPackages(folder, new Set(loaded));
-  if (packages.length === 0) return diagnostics;
+  if (packages.length === 0) return undefined;
   const older = packages.filter(({ isOlder }) => isOlder);
+  const isCertain = older.length > 0;
   const names = new Intl.ListFormat("en").format(
-    (older.length > 0 ? older : packages).map(
+    (isCertain ? older : packages).map(
       (each) => `\`${readPackage(each.folder).name ?? ""}\` (${relative(root, each.folder)})`,
     ),
   );
-  const cause = `Riven has analysed the sources of ${names}, but the test ran compiled files, which ${older.length > 0 ? "are older" : "may be stale"}.`;
-  return diagnostics.map((diagnostic) => {
-    if (diagnostic.code !== "RVN432") return diagnostic;
-    const otherwise = older.length > 0 ? "" : ` If this error stays, ${helpOf(diagnostic)}`;
-    return {
-      ...diagnostic,
-      scenario: [...diagnostic.scenario, cause],
-      help: `rebuild ${names}, then run this command again.${otherwise}`,
-    };
-  });
+  const cause = `Riven has analysed the sources of ${names}, but the test ran compiled files, which ${isCertain ? "are older" : "may be stale"}.`;
+  return { cause, help: `rebuild ${names}, then run this command again.`, isCertain };
 }
 
 function compiledPackages(protocol: string, loaded: ReadonlySet<string>): readonly CompiledPackage[] {

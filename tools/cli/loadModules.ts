@@ -147,6 +147,8 @@ export interface LoadedWorkloads {
   readonly source: ProtocolSource | undefined;
   readonly compiled: CompileResult | undefined;
   readonly counter?: BranchCounter;
+  /** The absolute paths of the files that the probed workloads run. */
+  readonly inputs?: readonly string[];
 }
 
 /** @param selected Restricts the result to one workload. */
@@ -193,6 +195,7 @@ export async function loadProbedWorkloads(folder: string, io: Io, selected?: Wor
       workloads: [first, ...others],
       rewritten: await program.loadRewritten(),
       counter: program.counter,
+      inputs: program.inputs,
     };
   } catch (error) {
     io.err(`warning: Branches are not counted, because the modules could not be loaded again: ${describe(error)}\n`);

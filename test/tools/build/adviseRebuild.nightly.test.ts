@@ -3,12 +3,14 @@ import { join } from "node:path";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { riven } from "../cli/riven.ts";
 
+const STALE = "let n = 0; exports.ticket = () => String(++n);";
+
 const cwd = writeTemporaryProject({
-  "packages/ids/package.json": '{ "name": "ids", "type": "module", "main": "dist/index.js" }',
+  "packages/ids/package.json": '{ "name": "ids", "main": "dist/index.js" }',
   "packages/ids/src/index.ts": "export function ticket(user: string): string { return user; }",
   "packages/ids/dist/index.d.ts": "export declare function ticket(user: string): string;",
   "packages/ids/dist/index.d.ts.map": '{ "sources": ["../src/index.ts"] }',
-  "packages/ids/dist/index.js": "let n = 0; export const ticket = () => String(++n);",
+  "packages/ids/dist/index.js": STALE,
   "app/desk.ts": `import { Ask, Service } from "riven";
     import { ticket } from "ids";
     @Service() export class Desk {
@@ -37,6 +39,10 @@ it("names the stale workspace package that has caused a counterexample, and pass
   utimesSync(compiled, later, later);
   expect((await build()).text).toMatch(/may be stale.*help: rebuild `ids`.*If this error stays/);
 
-  writeFileSync(compiled, "export const ticket = (user) => user;");
+  writeFileSync(compiled, "exports.ticket = (user) => user;");
   expect((await build()).exitCode).toBe(0);
+
+  writeFileSync(compiled, STALE);
+  const { out, err } = await riven(["verify", "app", "--seeds", "20"], { cwd });
+  expect((out + err).replace(/\s+/g, " ")).toMatch(/counterexample.*help: rebuild `ids`/);
 });

@@ -1,7 +1,8 @@
 import { InvalidArgumentError, Option } from "commander";
-import { isError } from "../../../plugin/diagnostics/index.ts";
+import { isError, wrap } from "../../../plugin/diagnostics/index.ts";
 import { hasRoles, hasService } from "../../../plugin/internal.ts";
 import { findAheadModules } from "../../../plugin/loader/findAheadModules.ts";
+import { findRebuildAdvice } from "../../build/adviseRebuild.ts";
 import { compileCached } from "../../build/compilation.ts";
 import { diagnoseRecording } from "../../build/recordedTests.ts";
 import { testableIn } from "../../build/testOnThreads.ts";
@@ -158,7 +159,10 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
       ...(faults === true && { faults }),
       ...(workload !== loaded.workloads[0].name && { workload }),
     });
-    const text = renderViolation(explained.violation, explained.text, command, colours);
+    const advice = loaded.compiled && findRebuildAdvice(loaded.compiled, loaded.inputs ?? []);
+    const help = advice && [`note: ${advice.cause}`, `help: ${advice.help}`].map((line) => wrap(line, "", "      "));
+    const details = [explained.text, help?.join("\n")].filter(Boolean).join("\n\n");
+    const text = renderViolation(explained.violation, details, command, colours);
     return { text, result: { ...result, counterexample: explained.result }, failed: true };
   }
   const unstableRoute = options.seed === undefined ? checkRouting(folder, loaded, context) : undefined;

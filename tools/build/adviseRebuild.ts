@@ -10,7 +10,7 @@ import { packageFolderOf, readPackage } from "../../plugin/loader/packageOf.ts";
 
 type Location = Pick<CompileResult, "folder" | "root">;
 
-interface RebuildAdvice {
+interface StaleBuild {
   readonly cause: string;
   readonly help: string;
   readonly isCertain: boolean;
@@ -33,17 +33,17 @@ export function adviseRebuild(
   loaded: readonly string[],
 ): readonly Diagnostic[] {
   if (!diagnostics.some(({ code }) => code === "RVN432")) return diagnostics;
-  const advice = findRebuildAdvice(compiled, loaded);
-  if (advice === undefined) return diagnostics;
+  const stale = findStaleBuild(compiled, loaded);
+  if (stale === undefined) return diagnostics;
   return diagnostics.map((diagnostic) => {
     if (diagnostic.code !== "RVN432") return diagnostic;
-    const otherwise = advice.isCertain ? "" : ` If this error stays, ${helpOf(diagnostic)}`;
-    return { ...diagnostic, scenario: [...diagnostic.scenario, advice.cause], help: advice.help + otherwise };
+    const otherwise = stale.isCertain ? "" : ` If this error stays, ${helpOf(diagnostic)}`;
+    return { ...diagnostic, scenario: [...diagnostic.scenario, stale.cause], help: stale.help + otherwise };
   });
 }
 
 /** Returns undefined unless a test has run the compiled files of a workspace package. */
-export function findRebuildAdvice({ folder, root }: Location, loaded: readonly string[]): RebuildAdvice | undefined {
+export function findStaleBuild({ folder, root }: Location, loaded: readonly string[]): StaleBuild | undefined {
   const packages = compiledPackages(folder, new Set(loaded));
   if (packages.length === 0) return undefined;
   const older = packages.filter(({ isOlder }) => isOlder);

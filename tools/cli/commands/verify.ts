@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option } from "commander";
 import { isError, wrap } from "../../../plugin/diagnostics/index.ts";
 import { hasRoles, hasService } from "../../../plugin/internal.ts";
 import { findAheadModules } from "../../../plugin/loader/findAheadModules.ts";
-import { findRebuildAdvice } from "../../build/adviseRebuild.ts";
+import { findStaleBuild } from "../../build/adviseRebuild.ts";
 import { compileCached } from "../../build/compilation.ts";
 import { diagnoseRecording } from "../../build/recordedTests.ts";
 import { testableIn } from "../../build/testOnThreads.ts";
@@ -159,8 +159,8 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
       ...(faults === true && { faults }),
       ...(workload !== loaded.workloads[0].name && { workload }),
     });
-    const advice = loaded.compiled && findRebuildAdvice(loaded.compiled, loaded.inputs ?? []);
-    const help = advice && [`note: ${advice.cause}`, `help: ${advice.help}`].map((line) => wrap(line, "", "      "));
+    const stale = loaded.compiled && findStaleBuild(loaded.compiled, loaded.inputs ?? []);
+    const help = stale && [`note: ${stale.cause}`, `help: ${stale.help}`].map((line) => wrap(line, "", "      "));
     const details = [explained.text, help?.join("\n")].filter(Boolean).join("\n\n");
     const text = renderViolation(explained.violation, details, command, colours);
     return { text, result: { ...result, counterexample: explained.result }, failed: true };

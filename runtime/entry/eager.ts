@@ -10,6 +10,7 @@ import * as ports from "../parts/async/ports.ts";
 import * as barriers from "../parts/coordination/barriers/clientBarriers.ts";
 import * as client from "../tcp/process/connect.ts";
 import * as server from "./server.ts";
+import * as causes from "../threads/causeTable.ts";
 import * as clusterService from "../threads/clusterService.ts";
 import * as service from "../threads/service.ts";
 import * as threads from "../threads/startThreads.ts";
@@ -25,5 +26,6 @@ CALLER_PARTS.barriers.module = barriers;
 CALLER_PARTS.ports.module = ports;
 CALLER_PARTS.spans.module = spans;
 CALLER_PARTS.storage.module = storage;
+threads.CAUSES.module = causes;
 
 export * from "./index.ts";

@@ -14,9 +14,9 @@ import { inEmptyContext } from "../wire/asyncContext.ts";
 import { embedSystem } from "../embedded/embed.ts";
 import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "../embedded/embeddedSystem.ts";
 import { standardLog } from "../embedded/logStream.ts";
+import { OnDemand } from "../embedded/onDemand.ts";
 import { availableCores } from "../host/availableCores.ts";
 import { Backlogs } from "./backlogs.ts";
-import { CauseTable } from "./causeTable.ts";
 import { describeBuiltIns } from "./describeBuiltIns.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";
 import { systemDataOf } from "./systemData.ts";
@@ -24,6 +24,9 @@ import { ThreadServers } from "./threadServers.ts";
 import { prepareProgram } from "./workerProgram.ts";
 import type { WorkerDescription } from "./workerProtocol.ts";
 import { Workers } from "./workers.ts";
+
+/** Only a system that calls the application back needs this. */
+export const CAUSES = new OnDemand(() => import("./causeTable.ts"));
 
 export interface ThreadSettings {
   /** The module that each worker runs, or its path. */
@@ -78,7 +81,7 @@ async function openThreads(options: ServersOptions, settings: ThreadSettings): P
   const watch = new ChangeWatch(parts);
   const count = Math.min(settings.threads, serverInstances(deployment).length);
   const backlogs = new Backlogs(count + 1);
-  const causes = callsApplication(deployment) ? new CauseTable() : undefined;
+  const causes = callsApplication(deployment) ? new (await CAUSES.load()).CauseTable() : undefined;
   const workers = new Workers({
     program: settings.program,
     count,

@@ -24,7 +24,7 @@ import { readSnapshot } from "./snapshots.ts";
 const BEYOND_LIMITS = "state-slot-minus-one";
 /** Its `@Determines` is false, which the verifier reports whatever the plan is. */
 const FALSE_ASSUMPTION = "value-of-the-first-who-claims";
-/** Its entries hold a helper object of the role. The loan fails and changes nothing; see docs/reference/known-gaps.md. */
+/** Its entries hold a helper object of the role. The loan fails and changes nothing; see docs/reference/analysis.md. */
 const SHARES_A_HELPER = "entries-share-an-instance";
 const EXCLUDED = [BEYOND_LIMITS, FALSE_ASSUMPTION, SHARES_A_HELPER];
 const LENDABLE = ALL.filter(

@@ -1,4 +1,4 @@
-/** The numbers of CBOR (RFC 8949) that encoders and decoders share. docs/reference/wire-format.md explains them. */
+/** The numbers of CBOR (RFC 8949) that encoders and decoders share. docs/internals/wire-format.md explains them. */
 
 /** The major types, as the upper three bits of an item's first byte. */
 export const UNSIGNED = 0x00;

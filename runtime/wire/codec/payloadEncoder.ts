@@ -1,5 +1,5 @@
 /**
- * Encodes payloads in a strict subset of CBOR (RFC 8949), which docs/reference/wire-format.md specifies. This is the
+ * Encodes payloads in a strict subset of CBOR (RFC 8949), which docs/internals/wire-format.md specifies. This is the
  * general routine. Generated writers produce the same bytes, and call it for each value that they do not expect.
  *
  * A general library does not suffice, because payloads must round-trip exactly (-0, `__proto__`, bigint versus number,

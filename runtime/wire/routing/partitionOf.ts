@@ -1,6 +1,6 @@
 /**
  * Maps keys to partitions without allocating. The function must never change, because stored data is placed by it.
- * docs/reference/routing-hash.md specifies it.
+ * docs/internals/routing-hash.md specifies it.
  *
  *     plan(Leader, { main: { by: "id", into: 3 } });
  *

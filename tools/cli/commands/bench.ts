@@ -35,7 +35,7 @@ export function declare(command: RivenCommand): void {
     .description(
       "Compares a service on this machine's threads with its plain class, called directly. For a protocol, it also " +
         "compares the original and the rewrite as clusters: by their capacity with a core for each process, and by the " +
-        "latency of one command at a time. Writes a result file and a table. See docs/guides/measure.md.",
+        "latency of one command at a time. Writes a result file and a table. See docs/guides/optimize.md.",
     )
     .folderArgument()
     .option(

@@ -74,11 +74,15 @@ export function withResults(readme: string): string {
 
 /** Names every commit, machine and number of rounds, so that a table whose rows come from several runs says so. */
 function printOrigins(results: readonly Result[]): string {
-  const origins = results.map(({ comparison: { machine, settings } }) => {
+  const runs = Map.groupBy(results, ({ comparison: { machine, settings } }) => {
     const rounds = settings.pairs === 1 ? "one round" : `${String(settings.pairs)} rounds`;
-    return `in ${rounds} at commit ${machine.commit} (${machine.processor}, Node ${machine.node})`;
+    return `in ${rounds} on ${machine.processor} with Node ${machine.node}`;
   });
-  return `Measured ${[...new Set(origins)].join(" and ")}.`;
+  const origins = [...runs].map(([conditions, group]) => {
+    const commits = new Set(group.map(({ comparison }) => comparison.machine.commit));
+    return `${conditions}, at ${commits.size === 1 ? "commit" : "commits"} ${[...commits].join(", ")}`;
+  });
+  return `Measured ${origins.join(", and ")}.`;
 }
 
 const HEADER = [

@@ -1,4 +1,4 @@
-/** `npm run demo`: measures a service on threads, and then plans a protocol and measures it as a cluster. */
+/** `npm run demo`: plans a protocol and measures it as a cluster, and then measures a service on threads. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, constants } from "node:os";
 import { join } from "node:path";
@@ -15,9 +15,9 @@ const project = join(root, FOLDER);
 
 const USAGE = `Usage: npm run demo -- [--seconds <s>]
 
-Builds and measures copies of two samples in ${FOLDER}: the wiki on threads, and the notary as a cluster.
+Builds and measures copies of two samples in ${FOLDER}: the notary as a cluster, and the wiki on threads.
 
-  --seconds <s>  time to measure each version of the notary; the wiki takes half (default: 3)`;
+  --seconds <s>  time to measure each version (default: 3)`;
 
 /** The repository's own configuration would map "riven" to its sources. */
 const TSCONFIG = {
@@ -47,28 +47,29 @@ function createProject() {
 }
 
 async function demonstrate(session, seconds) {
-  console.log("1. A service on all cores. The class Wiki has @Service(), and compares revisions of its pages.\n");
-  // The refusal is shown later, but a core is idle now.
-  const [, refusal] = await Promise.all([
-    session.showVerdicts("build wiki"),
-    session.runSilently("check global-numbers", { exitCode: 1 }),
-  ]);
-  await measureThreads(session, seconds);
-  await demonstrateCluster(session, seconds, refusal);
+  await demonstrateCluster(session, seconds);
+  await demonstrateThreads(session, seconds);
 }
 
-async function measureThreads(session, seconds) {
+async function demonstrateThreads(session, seconds) {
+  console.log("\n2. A service on all cores. The class Wiki has @Service(), and compares revisions of its pages.\n");
+  await session.showVerdicts("build wiki");
   await session.compile();
   console.log("\nnew Wiki() and await service(Wiki) now take turns at comparing pages of 100 lines.");
-  const [plain, threads] = await session.measure("measureThreads", "dist/wiki/wiki.js", seconds / 2);
-  console.log(`\n${renderComparison(plain, threads, availableParallelism(), WIKI)}\n`);
+  const [plain, threads] = await session.measure("measureThreads", "dist/wiki/wiki.js", seconds);
+  console.log(`\n${renderComparison(plain, threads, availableParallelism(), WIKI)}`);
 }
 
-async function demonstrateCluster(session, seconds, refusal) {
-  console.log("2. A protocol as a cluster. A notary verifies a deed's signatures, and numbers it in its parcel.\n");
+async function demonstrateCluster(session, seconds) {
+  console.log("1. A protocol as a cluster. A notary verifies a deed's signatures, and numbers it in its parcel.\n");
   await session.show("plan notary --machines 2 --clients 4 --quick --write");
   console.log();
-  await Promise.all([session.showVerdicts("build notary"), session.runSilently("viz notary --out notary.html")]);
+  // The refusal is shown later, but a core is idle now.
+  const drawAndRefuse = async () => {
+    await session.runSilently("viz notary --out notary.html");
+    return session.runSilently("check global-numbers", { exitCode: 1 });
+  };
+  const [, refusal] = await Promise.all([session.showVerdicts("build notary"), drawAndRefuse()]);
   console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
   announce("check global-numbers");
   console.log(refusal.replaceAll(/^\[\d+ s\] .*\n/gm, "").trimEnd());

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { service, stop } from "../../dist/runtime/entry/index.js";
 
-const [LINES, TURNS, WARM_UP_SECONDS] = [100, 8, 0.3];
+const [LINES, TURNS] = [100, 8];
 /** One call is in flight for each page. With this many, the hash gives each thread about as many as the others. */
 const PAGES_PER_THREAD = 32;
 
@@ -48,7 +48,8 @@ const versions = [new Wiki(), running];
 const results = [1, threads].map((partitions) => ({ partitions, commands: 0, seconds: 0, cpuSeconds: 0 }));
 for (const wiki of versions) {
   await savePages(wiki);
-  await takeTurn(wiki, WARM_UP_SECONDS);
+  // V8 optimises the code of each thread separately, and needs the same cores for that.
+  await takeTurn(wiki, seconds / 2);
 }
 for (let turn = 0; turn < TURNS; turn++)
   for (const [index, wiki] of versions.entries()) await takeTurn(wiki, seconds / TURNS, results[index]);

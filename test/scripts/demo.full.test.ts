@@ -31,16 +31,16 @@ async function runDemo(interruptAt?: string): Promise<{ readonly code: unknown; 
 itNightly("leaves no file behind when it is interrupted", async () => {
   const { code, output } = await runDemo("take turns");
   expect(code).toBe(130);
-  expect(output).not.toContain("$ riven plan");
+  expect(output).not.toContain("$ riven build wiki");
   expect([existsSync("riven-demo"), readdirSync(temporary)]).toEqual([false, []]);
 });
 
-test("measures a service, and then plans, builds, refuses, measures and draws a protocol, on two screens", async () => {
+test("plans, builds, refuses, measures and draws a protocol, and then measures a service, on two screens", async () => {
   const { code, output } = await runDemo();
   expect({ code, output }).toMatchObject({ code: 0 });
   expect(output).toMatch(/^plain +1 .* [1-9]\d*\nservice +\d+ .* [1-9]\d*$/m);
   expect(output).toMatch(
-    /verified: [^]*Wiki is partitioned by title[^]*by parcel, into 2[^]*verified: [^]*error RVN301/,
+    /by parcel, into 2[^]*verified: [^]*error RVN301[^]*verified: [^]*Wiki is partitioned by title/,
   );
   expect(output).toMatch(/^original +1 .* [1-9]\d*\nrewritten +2 .* [1-9]\d*$/m);
   expect(output).toContain("riven-demo/notary.html");

@@ -53,15 +53,7 @@ const guide = [
   {
     text: "Reference",
     items: [
-      ...pagesOf("docs/reference", [
-        "language-rules",
-        "limits",
-        "language",
-        "plan",
-        "system",
-        "cli",
-        "verification",
-      ]),
+      ...pagesOf("docs/reference", ["language-rules", "limits", "language", "plan", "system", "cli", "verification"]),
       { text: "API", link: "/docs/reference/api/README" },
       page("docs/diagnostics/README"),
     ],

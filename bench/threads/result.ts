@@ -117,7 +117,7 @@ export function withThreadResults(page: string, result: ThreadsResult): string {
   if (before === undefined || after === undefined) throw new Error("The page lacks the markers of its results.");
   const { commit, processor, node, rounds } = result;
   const origin = `Measured in ${String(rounds)} rounds at commit ${commit} (${processor}, Node ${node}).`;
-  const tables = [...tablesOf(result), goalsOf(result)].map(renderMarkdownTable);
+  const tables = tablesOf(result).map(renderMarkdownTable);
   return [`${before}<!-- threads -->`, ...tables, origin, `<!-- /threads -->${after}`].join("\n\n");
 }
 

@@ -123,7 +123,7 @@ describe("shipped without the compiler", () => {
     for (const command of commands("riven deploy")) run(command);
     writeFiles(project, {
       "riven.cluster.json": await withFreePorts(readClusterFile(join(project, "riven.cluster.json"))),
-      "build.mjs": guide.find(({ caption }) => caption === "build.mjs")?.text ?? "",
+      "build.mjs": blocksOf("docs/guides/bundlers.md").find(({ caption }) => caption === "build.mjs")?.text ?? "",
     });
     const application = readFileSync(join(project, "app.ts"), "utf8");
     const options = { connect: '{ cluster: "riven.cluster.json", tls: "certs/Client/web" }', threads: "{}" };

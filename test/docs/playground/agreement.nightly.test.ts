@@ -47,6 +47,11 @@ function withFix(files: Files, { edits }: Fix): Files {
   return { ...files, ...Object.fromEntries(edits.map(({ span }) => [span.file, edit(span.file)])) };
 }
 
+/** The digest of the sources covers `tsconfig.json`, which only the project on disk has. */
+function withoutDigest<File extends { readonly text: string }>(file: File): File {
+  return { ...file, text: file.text.replace(/"digest": "\w+"/, "") };
+}
+
 const { wrong, right } = readPage("RVN301");
 
 describe("the playground's engine agrees with Node", () => {
@@ -79,9 +84,10 @@ describe("the playground's engine agrees with Node", () => {
     ["Paxos with await", sample("paxos-textbook", "run.ts", "bench.ts")],
   ])("on the output and the simulated runs of %s", async (_, files) => {
     const compiled = compile(onDisk(files));
-    expect(await call("generate", files)).toEqual({
+    const generated = await call("generate", files);
+    expect({ ...generated, files: generated.files.map(withoutDigest) }).toEqual({
       diagnostics: explained(compiled.diagnostics),
-      files: compiled.files.filter(({ path }) => path.endsWith(".ts")),
+      files: compiled.files.filter(({ path }) => path.endsWith(".ts")).map(withoutDigest),
     });
     const { report, diagnostics } = verifyOutput(compiled);
     const { runs, steps } = report ?? {};

@@ -1,9 +1,8 @@
 /** The samples' viewers. Each takes seconds to draw, so it is kept until its sample or Riven changes. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { findAheadModules } from "../../plugin/loader/findAheadModules.ts";
 
 const RIVEN_SOURCES = ["decorators", "plugin", "runtime", "tools", "package-lock.json", "tsconfig.json"];
 
@@ -12,9 +11,9 @@ export function listSamples(root: string): readonly string[] {
   return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 
-/** A sample that uses `Ahead` has no roles to draw. */
+/** A viewer draws components. Code in place and a service that runs on threads only have none. */
 export function hasViewer(root: string, sample: string): boolean {
-  return findAheadModules(join(root, "samples", sample)).length === 0;
+  return existsSync(join(root, "samples", sample, "rewritten/index.ts"));
 }
 
 export function viewerOf(root: string, sample: string): string {

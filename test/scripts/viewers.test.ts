@@ -10,6 +10,7 @@ const outdated = (): readonly string[] => findOutdated(root, listSamples(root));
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "riven-viewers-"));
   writeFiles(root, { "plugin/index.ts": "", "samples/README.md": "", "samples/a/a.ts": "", "samples/b/b.ts": "" });
+  writeFiles(root, { "samples/a/rewritten/index.ts": "", "samples/b/rewritten/index.ts": "" });
   for (const path of readdirSync(root, { recursive: true, encoding: "utf8" })) utimesSync(join(root, path), 1, 1);
   for (const sample of ["a", "b"]) {
     writeFiles(root, { [relative(root, viewerOf(root, sample))]: "" });
@@ -26,6 +27,11 @@ test("keeps the viewers if only a page changes", () => {
 test("draws a missing viewer", () => {
   rmSync(viewerOf(root, "b"));
   expect(outdated()).toEqual(["b"]);
+});
+
+test("draws no sample without components", () => {
+  writeFiles(root, { "samples/in-place/engine.ts": "", "samples/threads-only/rewritten/service.ts": "" });
+  expect(outdated()).toEqual([]);
 });
 
 test("draws a sample that has lost a file", () => {

@@ -3,10 +3,13 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { defineConfig, type DefaultTheme, type MarkdownRenderer, type Plugin } from "vitepress";
 import { withPlaygroundLinks } from "../../scripts/docs/playgroundLinks.ts";
+import { withReadmeExcerpts } from "../../scripts/docs/readmeExcerpts.ts";
 import { hasViewer, listSamples, updateViewers, viewerOf } from "../../scripts/docs/viewers.ts";
+import { miniSearch } from "./search.ts";
 import { SECTIONS } from "./sections.ts";
 
 const root = join(import.meta.dirname, "../..");
+const publicDir = join(import.meta.dirname, "public");
 /** The path at which the site is served, such as `/riven` on GitHub Pages. VitePress needs a slash at each end. */
 const base = `/${process.env["DOCS_BASE"] ?? ""}/`.replace(/\/+/g, "/");
 const PAGES =
@@ -34,19 +37,20 @@ const guide = [
   {
     text: "Guides",
     items: pagesOf("docs/guides", [
+      "scale-a-leader",
+      "optimize",
+      "test",
+      "debug",
+      "visualize",
+      "deploy",
+      "operate",
+      "call",
+      "ports",
       "in-place",
       "service",
       "sockets",
       "adopt",
       "bundlers",
-      "call",
-      "ports",
-      "deploy",
-      "operate",
-      "test",
-      "debug",
-      "optimize",
-      "scale-a-leader",
       "editors",
     ]),
   },
@@ -55,7 +59,7 @@ const guide = [
     items: [
       ...pagesOf("docs/reference", ["language-rules", "limits", "language", "plan", "system", "cli", "verification"]),
       { text: "API", link: "/docs/reference/api/README" },
-      page("docs/diagnostics/README"),
+      ...["docs/diagnostics/README", "SECURITY", "CHANGELOG"].map(page),
     ],
   },
   {
@@ -66,23 +70,24 @@ const guide = [
   {
     text: "Internals",
     collapsed: true,
-    items: [
-      ...["ARCHITECTURE", "CONTRIBUTING", "SECURITY", "CHANGELOG"].map(page),
-      ...pagesOf("docs/internals", ["glossary"]),
-    ],
+    items: [...["ARCHITECTURE", "CONTRIBUTING"].map(page), ...pagesOf("docs/internals", ["glossary"])],
   },
 ];
+
+function folderOf({ realPath, path }: { realPath?: string; path?: string }): string {
+  return dirname(realPath ?? path ?? root);
+}
 
 /** Points a link to a folder at its README, and turns a link to a source file, which the site lacks, into plain text. */
 function adaptRepositoryLinks(md: MarkdownRenderer): void {
   md.core.ruler.push("repository-links", ({ tokens, env }) => {
-    const { realPath, path } = env as { realPath?: string; path?: string };
-    const folder = dirname(realPath ?? path ?? root);
+    const folder = folderOf(env);
     for (const inline of tokens.map(({ children }) => children ?? [])) {
       for (const [index, token] of inline.entries()) {
         const [href = ""] = token.attrGet("href")?.split("#") ?? [];
         const target = join(folder, href);
-        if (href === "" || !existsSync(target) || PAGES.test(relative(root, target))) continue;
+        if (href === "" || href.startsWith("/")) continue;
+        if (!existsSync(target) || PAGES.test(relative(root, target))) continue;
         const readme = join(target, "README.md");
         if (statSync(target).isDirectory() && existsSync(readme) && PAGES.test(relative(root, readme))) {
           token.attrSet("href", `${href}/README.md`);
@@ -105,6 +110,24 @@ function adaptCodeBlocks(md: MarkdownRenderer): void {
     const caption = file === undefined ? "" : `<p class="file-name">${md.utils.escapeHtml(file)}</p>`;
     return caption + (fence?.(tokens, index, ...rest) ?? "");
   };
+}
+
+/** The text of a drawing has 11 px or more. It shrinks to fit its column until that is 9 px, and then scrolls. */
+function keepImagesReadable(md: MarkdownRenderer): void {
+  md.core.ruler.push("readable-images", ({ tokens, env }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+      const src = token.attrGet("src");
+      if (src?.endsWith(".svg") !== true) continue;
+      const width = /<svg[^>]* width="([\d.]+)"/.exec(readFileSync(join(folderOf(env), src), "utf8"))?.[1] ?? 0;
+      token.attrSet("style", `min-width: ${String(Math.ceil((Number(width) * 9) / 11))}px`);
+    }
+  });
+}
+
+function embedReadme(md: MarkdownRenderer): void {
+  md.core.ruler.before("block", "readme-excerpts", (state) => {
+    if (!state.inlineMode) state.src = withReadmeExcerpts(state.src, readFileSync(join(root, "README.md"), "utf8"));
+  });
 }
 
 /** Appends the interactive `riven viz` page to the README of each sample. */
@@ -131,12 +154,14 @@ function linkPlayground(md: MarkdownRenderer): void {
   });
 }
 
-/** Unlike a static host, the development server does not look for the `index.html` of a public folder. */
-const servePlaygroundIndex: Plugin = {
-  name: "playground-index",
+/** Finds a page of the public folder as a static host does: `x` is `x.html`, and `x/` is `x/index.html`. */
+const servePublicPages: Plugin = {
+  name: "public-pages",
   configureServer: ({ middlewares }) =>
     void middlewares.use((request, _response, next) => {
-      if (request.url === `${base}playground/`) request.url += "index.html";
+      const { pathname, search } = new URL(request.url ?? "", "http://localhost");
+      const path = pathname + (pathname.endsWith("/") ? "index.html" : ".html");
+      if (path.startsWith(base) && existsSync(join(publicDir, path.slice(base.length)))) request.url = path + search;
       next();
     }),
 };
@@ -157,7 +182,7 @@ const drawViewersOnRequest: Plugin = {
 export default defineConfig({
   base,
   title: "Riven",
-  description: "Scale out a class or a protocol written in TypeScript.",
+  description: "Scale out a distributed protocol or a service written in TypeScript.",
   head: [["link", { rel: "icon", href: `${base}favicon.ico` }]],
   srcDir: "..",
   srcExclude: [
@@ -167,15 +192,24 @@ export default defineConfig({
   ],
   rewrites: { "docs/index.md": "index.md" },
   vite: {
-    publicDir: join(import.meta.dirname, "public"),
-    plugins: [servePlaygroundIndex, drawViewersOnRequest],
+    publicDir,
+    plugins: [servePublicPages, drawViewersOnRequest],
     // By default, Vite would look for imports in the source of the playground, which esbuild bundles.
     optimizeDeps: { entries: [] },
     build: { chunkSizeWarningLimit: 2000 },
     // Only browsers load Mermaid. Vite would bundle it for the server too, because it is not installed in the root.
     ssr: { external: ["mermaid"] },
   },
-  markdown: { config: (md) => md.use(adaptRepositoryLinks).use(adaptCodeBlocks).use(embedViewers).use(linkPlayground) },
+  markdown: {
+    config: (md) =>
+      md
+        .use(adaptRepositoryLinks)
+        .use(adaptCodeBlocks)
+        .use(keepImagesReadable)
+        .use(embedReadme)
+        .use(embedViewers)
+        .use(linkPlayground),
+  },
   themeConfig: {
     nav: [{ text: "Playground", link: "/playground/", target: "_self" }, ...SECTIONS],
     sidebar: {
@@ -183,6 +217,6 @@ export default defineConfig({
       "/": guide,
     },
     outline: [2, 3],
-    search: { provider: "local" },
+    search: { provider: "local", options: { miniSearch } },
   },
 });

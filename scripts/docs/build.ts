@@ -7,6 +7,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { findDeadLinks } from "./links.ts";
 import { buildPlayground } from "./playground.ts";
+import { writeRedirects } from "./redirects.ts";
 import { listSamples, updateViewers } from "./viewers.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -37,6 +38,7 @@ if (mode !== "preview") {
     join(playground, "inter.woff2"),
   );
   cpSync(join(root, "docs/.vitepress/favicon.ico"), join(root, "docs/.vitepress/public/favicon.ico"));
+  writeRedirects(join(root, "docs/.vitepress/public"));
 }
 // The development server draws a viewer when a browser asks for it.
 if (mode === "build") await updateViewers(root, listSamples(root));

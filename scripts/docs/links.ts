@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 const SKIPPED = new Set(["node_modules", "dist", "api", "fixtures", "generated", "riven-bench"]);
 
 /**
- * Checks the relative links of all Markdown files under `root`. VitePress checks links between pages, but neither their
+ * Checks the local links of all Markdown files under `root`. VitePress checks links between pages, but neither their
  * anchors nor links to other files.
  *
  * @returns one `file: link` line for each link whose file or heading does not exist.
@@ -13,7 +13,7 @@ export function findDeadLinks(root: string): readonly string[] {
   return markdownFiles(root).flatMap((file) =>
     [...proseOf(file).matchAll(/\]\((?![a-z]+:|\/playground\/)([^)\s]+)\)/g)]
       .map(([, link = ""]) => link)
-      .filter((link) => !resolves(file, link))
+      .filter((link) => !resolves(root, file, link))
       .map((link) => `${relative(root, file)}: ${link}`),
   );
 }
@@ -30,9 +30,9 @@ function proseOf(file: string): string {
   return readFileSync(file, "utf8").replace(/^```[^]*?^```/gm, "");
 }
 
-function resolves(file: string, link: string): boolean {
+function resolves(root: string, file: string, link: string): boolean {
   const [path = "", anchor] = link.split("#");
-  const target = path === "" ? file : join(dirname(file), path);
+  const target = path === "" ? file : join(path.startsWith("/") ? root : dirname(file), path);
   if (!existsSync(target)) return false;
   if (anchor === undefined || !target.endsWith(".md")) return true;
   return [...proseOf(target).matchAll(/^#+ (.*)$/gm)].some(([, heading = ""]) => anchorOf(heading) === anchor);

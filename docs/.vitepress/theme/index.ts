@@ -1,8 +1,10 @@
 import { useData, withBase, type Theme } from "vitepress";
 import DefaultTheme from "vitepress/theme";
 import { defineComponent, h, onMounted, ref, watch } from "vue";
-import { data as home } from "./home.data.ts";
 import "./style.css";
+
+/** Mermaid's text has 16 px. A diagram shrinks to fit its column until that is 11 px, and then scrolls. */
+const SMALLEST_SCALE = 11 / 16;
 
 let diagrams = 0;
 
@@ -17,7 +19,11 @@ const Mermaid = defineComponent({
       svg.value = (await mermaid.render(`diagram-${String(diagrams++)}`, decodeURIComponent(props.source))).svg;
     };
     onMounted(() => watch(isDark, draw, { immediate: true }));
-    return () => h("div", { class: "diagram", innerHTML: svg.value });
+    return () => {
+      const width = Number(/viewBox="\S+ \S+ (\S+)/.exec(svg.value)?.[1] ?? 0);
+      const style = { minWidth: `${String(Math.ceil(width * SMALLEST_SCALE))}px` };
+      return h("div", { class: "diagram" }, h("div", { style, innerHTML: svg.value }));
+    };
   },
 });
 
@@ -34,9 +40,5 @@ const Viewer = defineComponent({
 
 export default {
   extends: DefaultTheme,
-  Layout: () =>
-    h(DefaultTheme.Layout, null, {
-      "home-hero-image": () => h("div", { class: "vp-doc quick-start", innerHTML: home.html }),
-    }),
   enhanceApp: ({ app }) => void app.component("Mermaid", Mermaid).component("Viewer", Viewer),
 } satisfies Theme;

@@ -5,13 +5,12 @@ import { defineConfig, type DefaultTheme, type MarkdownRenderer, type Plugin } f
 import { withPlaygroundLinks } from "../../scripts/docs/playgroundLinks.ts";
 import { withReadmeExcerpts } from "../../scripts/docs/readmeExcerpts.ts";
 import { hasViewer, listSamples, updateViewers, viewerOf } from "../../scripts/docs/viewers.ts";
+import { base, serveFolders } from "./folders.ts";
 import { miniSearch } from "./search.ts";
 import { SECTIONS } from "./sections.ts";
 
 const root = join(import.meta.dirname, "../..");
 const publicDir = join(import.meta.dirname, "public");
-/** The path at which the site is served, such as `/riven` on GitHub Pages. VitePress needs a slash at each end. */
-const base = `/${process.env["DOCS_BASE"] ?? ""}/`.replace(/\/+/g, "/");
 const PAGES =
   /^(docs\/.*|samples\/([^/]+\/)?README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|SECURITY|CHANGELOG)\.md$/;
 
@@ -154,16 +153,10 @@ function linkPlayground(md: MarkdownRenderer): void {
   });
 }
 
-/** Finds a page of the public folder as a static host does: `x` is `x.html`, and `x/` is `x/index.html`. */
-const servePublicPages: Plugin = {
-  name: "public-pages",
+const findIndexPages: Plugin = {
+  name: "folders",
   configureServer: ({ middlewares }) =>
-    void middlewares.use((request, _response, next) => {
-      const { pathname, search } = new URL(request.url ?? "", "http://localhost");
-      const path = pathname + (pathname.endsWith("/") ? "index.html" : ".html");
-      if (path.startsWith(base) && existsSync(join(publicDir, path.slice(base.length)))) request.url = path + search;
-      next();
-    }),
+    void middlewares.use(serveFolders(publicDir, "index.html")).use(serveFolders(root, "index.md")),
 };
 
 /** Lets the development server start without the samples' viewers. */
@@ -193,7 +186,7 @@ export default defineConfig({
   rewrites: { "docs/index.md": "index.md" },
   vite: {
     publicDir,
-    plugins: [servePublicPages, drawViewersOnRequest],
+    plugins: [findIndexPages, drawViewersOnRequest],
     // By default, Vite would look for imports in the source of the playground, which esbuild bundles.
     optimizeDeps: { entries: [] },
     build: { chunkSizeWarningLimit: 2000 },

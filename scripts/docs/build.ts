@@ -7,7 +7,6 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { findDeadLinks } from "./links.ts";
 import { buildPlayground } from "./playground.ts";
-import { writeRedirects } from "./redirects.ts";
 import { listSamples, updateViewers } from "./viewers.ts";
 
 const root = join(import.meta.dirname, "../..");
@@ -38,8 +37,8 @@ if (mode !== "preview") {
     join(playground, "inter.woff2"),
   );
   cpSync(join(root, "docs/.vitepress/favicon.ico"), join(root, "docs/.vitepress/public/favicon.ico"));
-  writeRedirects(join(root, "docs/.vitepress/public"));
 }
 // The development server draws a viewer when a browser asks for it.
 if (mode === "build") await updateViewers(root, listSamples(root));
-run("vitepress/bin/vitepress.js", mode, "docs", ...options);
+if (mode === "preview") run("vite/bin/vite.js", mode, "--config", "docs/.vitepress/preview.ts", ...options);
+else run("vitepress/bin/vitepress.js", mode, "docs", ...options);

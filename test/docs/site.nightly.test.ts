@@ -15,23 +15,17 @@ let site: string;
 let browser: Browser;
 let page: Page;
 
-/** Starts a server of VitePress, and returns the address of the home page. */
+/** Starts a server in a process group of its own, and returns the address of the home page. */
 async function start(mode: "dev" | "preview"): Promise<string> {
-  const args = [
-    "docs/.vitepress/node_modules/vitepress/bin/vitepress.js",
-    mode,
-    "docs",
-    "--port",
-    String(await freePort()),
-  ];
-  const server = spawn(process.execPath, args, { env });
+  const args = ["run", "docs", "--", mode, "--port", String(await freePort())];
+  const server = spawn("npm", args, { env, detached: true });
   servers.push(server);
   server.stderr.pipe(process.stderr);
   for await (const chunk of server.stdout.iterator({ destroyOnReturn: false })) {
     const url = /http:\S+/.exec(stripVTControlCharacters(String(chunk)))?.[0];
     if (url !== undefined) return url;
   }
-  throw new Error(`vitepress ${mode} ended without an address.`);
+  throw new Error(`npm run docs -- ${mode} ended without an address.`);
 }
 
 beforeAll(async () => {
@@ -41,11 +35,11 @@ beforeAll(async () => {
 }, 1_200_000);
 beforeEach(async () => {
   page = await browser.newPage();
-  page.setDefaultTimeout(120_000);
+  page.setDefaultTimeout(90_000);
 });
 afterEach(() => page.close());
 afterAll(async () => {
-  for (const server of servers) server.kill();
+  for (const { pid } of servers) if (pid !== undefined) process.kill(-pid);
   await browser.close();
 });
 
@@ -95,7 +89,7 @@ describe("the search", () => {
     expect((await search(query))[0]).toBe(link);
   });
 
-  it.each(["example", "partition key", "crash", "loader"])("lists the manual first for %s", async (query) => {
+  it.each(["example", "partition key", "crash", "worker"])("lists the manual first for %s", async (query) => {
     const first = (await search(query)).slice(0, 5);
     expect(first.filter((link) => /internals|\/api\/|ARCHITECTURE|CONTRIBUTING/.test(link))).toEqual([]);
   });

@@ -22,6 +22,7 @@ import {
   variantsOf,
 } from "../config/protocolFolder.ts";
 import { spanOfOffsets, startOfFile } from "../syntax/source/spanOf.ts";
+import { findMissingImport } from "./missingImport.ts";
 import type { OpenProject } from "./project.ts";
 import { Workspace } from "./workspace.ts";
 import {
@@ -148,6 +149,8 @@ export function compilerOptionsIn(folder: string): CompilerOptions {
 export function refuseWithoutRole(project: OpenProject, folder: string): OpenResult {
   const { root, sources } = project;
   if (roleDeclarations(sources).length > 0) return { project };
+  const missingImport = findMissingImport(project);
+  if (missingImport !== undefined) return { diagnostics: [missingImport] };
   const files = sources.map((source) => source.getFilePath());
   const span = wholeFile(files[0] ?? resolve(folder), root);
   const below = existsSync(project.folder) ? protocolsBelow(project.folder) : [];

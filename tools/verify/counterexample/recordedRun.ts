@@ -6,6 +6,7 @@ import {
   replayScheduler,
   type Choices,
   type FaultOptions,
+  type Scheduler,
   type SimulationOptions,
   type Watch,
 } from "../../simulator/index.ts";
@@ -39,6 +40,8 @@ export interface VerifyRunOptions {
   /** A run that is not quiescent after this many steps is not checked. */
   readonly maxSteps?: number | undefined;
   readonly watch?: Watch | undefined;
+  /** Wraps or replaces the scheduler. It is called again if the run is repeated. */
+  readonly adapt?: (scheduler: Scheduler) => Scheduler;
 }
 
 /** Simulates and verifies runs of one system in any setup, and caches the deployment of each setup. */
@@ -77,12 +80,13 @@ export class RunReplayer {
    * @param choices The choices to replay. If absent, the seed's scheduler makes them.
    * @throws Error if the setup does not match the system.
    */
-  verify(setup: RunSetup, choices?: Partial<Choices>, { maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
+  verify(setup: RunSetup, choices?: Partial<Choices>, { maxSteps, watch, adapt }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#planFor(setup);
     let made: Choices = { schedule: [], network: [], workload: [], faults: [], batches: [] };
     const planned = (): SimulationOptions => {
       const simulation = plan.planRun(setup.seed);
-      const recorded = recordChoices(choices === undefined ? simulation.scheduler : replayScheduler(choices));
+      const scheduler = choices === undefined ? simulation.scheduler : replayScheduler(choices);
+      const recorded = recordChoices(adapt?.(scheduler) ?? scheduler);
       made = recorded.choices;
       return { ...simulation, scheduler: recorded.scheduler, maxSteps, watch };
     };

@@ -81,7 +81,7 @@ function chunkSizes(length: number): readonly number[] {
   return sizes.length > 0 ? sizes : [1];
 }
 
-function deleteChunks(current: Current, replaceBy: Replace): void {
+export function deleteChunks<T>(current: () => readonly T[], replaceBy: (list: readonly T[]) => boolean): void {
   for (const size of chunkSizes(current().length)) {
     // Start at the end, where a deletion shifts the fewest choices.
     for (let from = current().length - size; from > -size; from -= size) {

@@ -3,11 +3,13 @@ import type { Choices, SimulatedRun } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS } from "../campaign/limits.ts";
 import type { ViolationKind } from "../verdict.ts";
 import { isSeenByClient, type Observation, observe } from "./observation/observe.ts";
-import type { VerifiedRun, RunReplayer, RunSetup } from "./recordedRun.ts";
-import { shrinkChoices, type Trial } from "./shrinkChoices.ts";
+import { followScript, recordOperations, scriptsOf, type Operation, type Script } from "./operations.ts";
+import type { VerifiedRun, RunReplayer, RunSetup, VerifyRunOptions } from "./recordedRun.ts";
+import { deleteChunks, shrinkChoices, type Trial } from "./shrinkChoices.ts";
 
 export interface ShrinkOptions {
-  /** The maximum number of candidate runs. If no client sees the result, as many may look for a run that one sees. */
+  /** The maximum number of candidate runs. If no client sees the result, as many may look for a run that one sees.
+   * A quarter as many may then look for a run of a single client. */
   readonly budget: number;
   readonly onShrink?: ((progress: ShrinkProgress) => void) | undefined;
 }
@@ -34,11 +36,13 @@ const STEP_FACTOR = 2;
 const EXTRA_STEPS = 500;
 /** Shrinking stops after this many candidates had to be ended by the watchdog, because each takes seconds. */
 const MAX_RUNAWAYS = 2;
+/** A run with more operations is also tried with a single client, for this share of the budget. */
+const [FEW, SHARE_OF_SCRIPTS] = [3, 1 / 4];
 
 /**
  * Returns a smaller run with the same family of violation. It first reduces the setup (faults, clients, operations,
  * partitions) and then the choices. The smallest run often ends before a client asks for the wrong state, and is then
- * extended until one does. The result is deterministic.
+ * extended until one does. At last, a single client tries to repeat only the operations that matter. The result is deterministic.
  */
 export function shrinkRun(
   replayer: RunReplayer,
@@ -54,10 +58,10 @@ export function shrinkRun(
   const maxSteps = STEP_FACTOR * (failing.run?.steps ?? EXTRA_STEPS) + EXTRA_STEPS;
   const family = failing.problem && familyOf(failing.problem.kind);
 
-  const runCandidate = (setup: RunSetup, choices?: Choices): VerifiedRun | undefined => {
+  const runCandidate = (setup: RunSetup, choices?: Choices, options?: VerifyRunOptions): VerifiedRun | undefined => {
     if (runaways >= MAX_RUNAWAYS) return undefined;
     tried++;
-    const result = replayer.verify(setup, choices, { maxSteps });
+    const result = replayer.verify(setup, choices, { ...options, maxSteps });
     if (result.ranAway) runaways++;
     const fails = result.problem !== undefined && familyOf(result.problem.kind) === family;
     if (tried % 16 === 0) onShrink?.({ tried, budget, steps: stepsOf(smallest.run) });
@@ -96,13 +100,45 @@ export function shrinkRun(
     }).smallest;
   };
 
+  const reduceOperations = (accepts: Accepts): void => {
+    const { setup, choices } = smallest;
+    let operations: Operation[] = [];
+    runCandidate(setup, choices, { adapt: (scheduler) => recordOperations(scheduler, (operations = [])) });
+    const fails = (script: Script): boolean => {
+      const { length } = script.operations;
+      if (tried >= budget || length === 0 || length > MAX_OPERATIONS) return false;
+      const alone = { ...setup, clients: 1, operations: length };
+      const found = runCandidate(alone, undefined, { adapt: () => followScript(script) });
+      if (found === undefined || !accepts(found)) return false;
+      if (stepsOf(found.run) < stepsOf(smallest.run)) smallest = found;
+      return true;
+    };
+    const complete = scriptsOf(operations).find(fails);
+    if (complete === undefined) return;
+    let kept = complete.operations;
+    deleteChunks(
+      () => kept,
+      (fewer) => {
+        const isEnough = fails({ ...complete, operations: fewer });
+        if (isEnough) kept = fewer;
+        return isEnough;
+      },
+    );
+  };
+
   for (const smallerSetups of [withoutFaults, fewerClients, fewerOperations, fewerPartitions])
     changeSetup(smallerSetups(smallest.setup, replayer), () => true);
   reduceChoices(() => true);
-  if (budget === 0 || observationOf(smallest).kind !== "same history") return { smallest, tried };
-  budget += tried;
+  if (budget === 0) return { smallest, tried };
   const isSeen: Accepts = (result) => isSeenByClient(observationOf(result));
-  if (changeSetup(largerSetups(smallest.setup), isSeen)) reduceChoices(isSeen);
+  if (observationOf(smallest).kind === "same history") {
+    budget += tried;
+    if (changeSetup(largerSetups(smallest.setup), isSeen)) reduceChoices(isSeen);
+  }
+  if (smallest.setup.faults === false && (smallest.run?.operations.issued ?? 0) > FEW) {
+    budget = tried + Math.floor(offered * share * SHARE_OF_SCRIPTS);
+    reduceOperations(isSeen(smallest) ? isSeen : () => true);
+  }
   return { smallest, tried };
 }
 

@@ -51,7 +51,10 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     .map(({ handler, activations, failures, example = "" }) => {
       const share = failures === activations ? "all" : `${String(failures)} of`;
       const subject = printHandler(handler).replace(/^in /, "In ");
-      return `${subject} threw in ${share} ${count(activations, "activation")}, in the original too. For example, ${example}`;
+      // A handler that always throws leaves its remaining code untested.
+      const meaning =
+        failures < activations ? " That is the protocol's own behaviour, and no fault of the rewrite." : "";
+      return `${subject} threw in ${share} ${count(activations, "activation")}, in the original too.${meaning} For example, ${example}`;
     });
   return [
     ...renderUnreached("handler", reach.unreachedHandlers),

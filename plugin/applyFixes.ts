@@ -68,7 +68,8 @@ function findValidFixes(
   );
   const firsts = candidates.flatMap((fixes) => fixes.slice(0, 1));
   if (firsts.length === 0) return [];
-  const works = fixChecker(open, diagnostics, compile);
+  const confirm = fixChecker(open, diagnostics, compile);
+  const works = (diagnostic: Diagnostic, fix: Fix): boolean => confirm(diagnostic, fix) !== undefined;
   const batch = firsts.filter(
     ({ diagnostic }) => isOfLanguage(diagnostic) && diagnostic.code === firsts[0]?.diagnostic.code,
   );

@@ -28,6 +28,8 @@ export interface Fix {
   readonly addsAssumption?: true;
   /** Set if the fix only adds or removes a disabling comment, or gives up a partitioning. `--fix` skips such fixes. */
   readonly suppresses?: true;
+  /** Set if the plan is then refused for the order of its messages, a verdict that the present refusal hides. */
+  readonly revealsOrder?: true;
 }
 
 /** An edit of a plan that may remove a refusal. `separate` adds an unpartitioned component. */

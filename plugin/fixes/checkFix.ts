@@ -9,8 +9,8 @@ import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.
 export type Compile = (open: OpenProject) => readonly Diagnostic[];
 
 /**
- * Returns a test of whether a fix removes a diagnostic without adding a Riven error or a type error. It compiles each
- * set of edits once, because several diagnostics often have the same fix.
+ * Returns a function that confirms a fix: it returns the fix if that removes a diagnostic without adding a Riven error or
+ * a type error. It compiles each set of edits once, because several diagnostics often have the same fix.
  *
  * @param before The diagnostics of the unedited protocol.
  */
@@ -18,23 +18,26 @@ export function fixChecker(
   open: OpenProject,
   before: readonly Diagnostic[],
   compile: Compile,
-): (diagnostic: Diagnostic, fix: Fix) => boolean {
+): (diagnostic: Diagnostic, fix: Fix) => Fix | undefined {
   const tryEdits = editChecker(open);
   const outcomes = new Map<string, readonly Diagnostic[] | undefined>();
   const outcomeOf = (edits: readonly Edit[]): readonly Diagnostic[] | undefined => {
     const edited = changesSomething(open, edits) ? tryEdits(edits) : undefined;
     return edited && compile(edited);
   };
-  return (diagnostic, { edits }) => {
+  return (diagnostic, fix) => {
+    const { edits } = fix;
     const key = JSON.stringify(edits);
     if (!outcomes.has(key)) outcomes.set(key, outcomeOf(edits));
     const after = outcomes.get(key);
-    if (after === undefined || after.some((remaining) => isSame(diagnostic, remaining, edits))) return false;
+    if (after === undefined || after.some((remaining) => isSame(diagnostic, remaining, edits))) return undefined;
     // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
     const relevant = isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after;
     // Any other refusal hides the verdict on the order of messages, which has fixes of its own.
     const hidesOrder = isError(diagnostic) && diagnostic.code !== "RVN380";
-    return addsNoError(before, hidesOrder ? relevant.filter(({ code }) => code !== "RVN380") : relevant, edits);
+    if (addsNoError(before, relevant, edits)) return fix;
+    const others = relevant.filter(({ code }) => code !== "RVN380");
+    return hidesOrder && addsNoError(before, others, edits) ? { ...fix, revealsOrder: true } : undefined;
   };
 }
 

@@ -74,7 +74,7 @@ export function offerFixes(
     isSelected(diagnostic) ? proposeFixes(diagnostic, context).map((fix) => withLineEndings(fix, context.texts)) : [],
   );
   if (proposed.every((fixes) => fixes.length === 0) || !hasTime()) return diagnostics;
-  const works = fixChecker(open, diagnostics, compile);
+  const confirm = fixChecker(open, diagnostics, compile);
   let budget = MAX_CHECKED;
   return diagnostics.map((diagnostic, i) => {
     const fixes: Fix[] = [];
@@ -86,7 +86,8 @@ export function offerFixes(
     ])) {
       if (budget === 0 || fixes.length === MAX_OFFERED || !hasTime()) break;
       budget -= 1;
-      if (works(diagnostic, fix)) fixes.push(fix);
+      const confirmed = confirm(diagnostic, fix);
+      if (confirmed !== undefined) fixes.push(confirmed);
     }
     return fixes.length === 0 ? diagnostic : { ...diagnostic, fixes: [...diagnostic.fixes, ...fixes] };
   });

@@ -58,6 +58,7 @@ function Problem({
             <button key={fix.title} type="button" class="button" onClick={() => onFix(fix)}>
               Fix: <Prose text={fix.title} />
               {fix.addsAssumption && <small> (an assumption that the compiler cannot check)</small>}
+              {fix.revealsOrder && <small> (the order of messages then needs a second fix)</small>}
             </button>
           ))}
         <a href={`../docs/diagnostics/${code}.html`} target="_blank">

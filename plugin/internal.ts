@@ -138,3 +138,4 @@ export {
   planFile,
   suggestUnordered,
 } from "./withPlan.ts";
+export { describeAhead } from "./describe/describeAhead.ts";

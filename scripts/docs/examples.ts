@@ -5,6 +5,8 @@ import { PLAN, PROTOCOL, type Example } from "../../docs/playground/page/session
 import { catalog, type Code } from "../../plugin/diagnostics/catalog.ts";
 import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import { menuHeadingOf } from "./playgroundLinks.ts";
+import { printRunFile } from "./printRunFile.ts";
+import { WORKLOADS } from "./workloads.ts";
 
 const STARTER = `import { Ask, Role } from "riven";
 
@@ -25,9 +27,89 @@ export class Store {
 }
 `;
 
+const SERVICE = `import { createHash, randomUUID } from "node:crypto";
+import { Ask, Service } from "riven";
+
+// A real service would use a slow hash, which is what makes more cores pay.
+function hash(password: string, salt: string): string {
+  return createHash("sha256").update(salt).update(password).digest("hex");
+}
+
+@Service()
+export class Accounts {
+  private readonly users = new Map<string, { id: string; salt: string; hash: string }>();
+
+  @Ask() register(name: string, password: string): string | undefined {
+    if (this.users.has(name)) return undefined;
+    const id = \`user-\${randomUUID()}\`;
+    const salt = randomUUID();
+    this.users.set(name, { id, salt, hash: hash(password, salt) });
+    return id;
+  }
+
+  @Ask() login(name: string, password: string): boolean {
+    const user = this.users.get(name);
+    return user !== undefined && user.hash === hash(password, user.salt);
+  }
+}
+`;
+
+const IN_PLACE = `import { verify, type KeyObject } from "node:crypto";
+import { Ahead, pure } from "riven";
+
+export interface Vote {
+  voter: number;
+  block: string;
+  signature: Buffer;
+}
+
+const isSigned = pure((key: KeyObject, vote: Vote): boolean =>
+  verify("sha256", Buffer.from(vote.block), key, vote.signature),
+);
+
+export class Tally {
+  private readonly votes = new Map<number, string>();
+
+  constructor(private readonly keys: readonly KeyObject[]) {}
+
+  // The predictor names the pure calls that the method will make.
+  @Ahead(function (vote) {
+    const key = this.keys[vote.voter];
+    if (key !== undefined) isSigned(key, vote);
+  })
+  onVote(vote: Vote): void {
+    const key = this.keys[vote.voter];
+    if (key !== undefined && isSigned(key, vote)) this.votes.set(vote.voter, vote.block);
+  }
+
+  @Ahead()
+  async count(): Promise<number> {
+    return this.votes.size;
+  }
+}
+`;
+
+const ON_THREADS: readonly Example[] = [
+  {
+    id: "in-place",
+    title: "Existing code in place",
+    about:
+      "Workers check the signatures, and the class stays on its thread. Call `Date.now()` in `isSigned` to see a refusal.",
+    files: { [PROTOCOL]: IN_PLACE },
+  },
+  {
+    id: "service",
+    title: "A service",
+    about:
+      "Riven finds the key by which threads can share these users. Number the ids with a counter to see a refusal.",
+    files: { [PROTOCOL]: SERVICE },
+  },
+];
+
 export function readExamples(): readonly Example[] {
   const samples = sampleExamples().map((example) => ({ ...example, group: "Protocols" }));
-  return [...samples, ...(Object.keys(catalog) as Code[]).flatMap(diagnosticExamples)];
+  const onThreads = ON_THREADS.map((example) => ({ ...example, group: "On the cores of one machine" }));
+  return [...samples, ...onThreads, ...(Object.keys(catalog) as Code[]).flatMap(diagnosticExamples)];
 }
 
 function sampleExamples(): readonly Example[] {
@@ -68,7 +150,7 @@ function sampleExamples(): readonly Example[] {
     },
     {
       id: "durable-service",
-      title: "A durable service",
+      title: "Durable counters",
       about: "Named counters that survive a crash. The plan partitions them by name.",
       files: readProtocol("test/fixtures/counter"),
     },
@@ -116,6 +198,8 @@ function diagnosticExamples(code: Code): readonly Example[] {
   if (group === undefined) return [];
   const { title, wrong, right, markdown } = readPage(code);
   const [whyNotShown] = /^The simulator finds no counterexample.*/m.exec(markdown) ?? [];
+  // Generated clients seldom send the very messages of the page's scenario.
+  const workload = WORKLOADS[code];
   const fixed = `${code}-fixed`;
   return [
     {
@@ -124,7 +208,7 @@ function diagnosticExamples(code: Code): readonly Example[] {
       group,
       about: whyNotShown === undefined ? title : `${title} ${whyNotShown}`,
       next: { id: fixed, text: "See it fixed" },
-      files: wrong.files,
+      files: workload === undefined ? wrong.files : { ...wrong.files, "run.ts": printRunFile(wrong.files, workload) },
     },
     {
       id: fixed,

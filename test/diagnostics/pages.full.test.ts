@@ -6,7 +6,7 @@ import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
-import { WORKLOADS } from "./workloads.ts";
+import { WORKLOADS } from "../../scripts/docs/workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */

@@ -2,11 +2,11 @@
 import type { Code } from "../../plugin/diagnostics/catalog.ts";
 import type { DiagnosticPage, Example } from "../../plugin/diagnostics/readPage.ts";
 import { openInMemory } from "../support/openInMemory.ts";
-import type { Protocol, Role } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import { loadBoth } from "../support/fixtures.ts";
-import { WORKLOADS, type Workload } from "./workloads.ts";
+import { printRunFile } from "../../scripts/docs/printRunFile.ts";
+import { WORKLOADS, type Workload } from "../../scripts/docs/workloads.ts";
 
 const SEEDS = 1000;
 
@@ -23,54 +23,11 @@ export async function checkScenario(code: Code, { wrong, right }: DiagnosticPage
 
 /** Builds an example into the folder `name`, and tests whether the verifier finds a counterexample. */
 async function misbehaves(name: string, { files }: Example, workload: Workload): Promise<boolean> {
-  const { protocol, files: emitted } = compileProject(openInMemory(files), { forceUnsafe: true });
+  const { files: emitted } = compileProject(openInMemory(files), { forceUnsafe: true });
   if (emitted.length === 0) throw new Error(`The example ${name} cannot be built.`);
   const systems = await loadBoth(
-    { name, files: { ...files, "run.ts": runFile(protocol, workload) } },
+    { name, files: { ...files, "run.ts": printRunFile(files, workload) } },
     { files: emitted },
   );
   return verifySystem({ ...systems, seeds: SEEDS }).verdict === "counterexample";
-}
-
-function runFile({ roles }: Protocol, { client, nodes = {}, faults = false }: Workload): string {
-  const internal = roles.filter((role) => !role.external);
-  const external = roles.find((role) => role.external);
-  if (external === undefined) throw new Error("The example has no external role.");
-  const { request, ...replies } = client;
-  const handlers = external.handlers.map(
-    ({ name }) => `  ${name}(m) { ${replies[name] ?? ""} return this.operation; }`,
-  );
-  const instances = internal.map(({ name }) => {
-    const ids = nodes[name] === undefined ? JSON.stringify([fieldFor(name)]) : String(nodes[name]);
-    return `instances(${name}, ${ids})`;
-  });
-  return `import { peer, self } from "riven";
-import { instances, system } from "riven/runtime";
-import { ${roles.map(({ name }) => name).join(", ")} } from "./protocol.ts";
-
-class Driver extends ${external.name} {
-  self = self();
-  operation = "";
-${internal.flatMap((role) => memberships(role, nodes)).join("\n")}
-  // Any reply completes the current operation, and the next one is then issued.
-  request(n) { ${request} return (this.operation = this.self.id + n); }
-${handlers.join("\n")}
-}
-
-export default system({
-  name: "example",
-  roles: [${instances.join(", ")}],
-  clients: { driver: Driver },
-  simulation: { faults: ${String(faults)} },
-});
-`;
-}
-
-function memberships({ name }: Role, nodes: NonNullable<Workload["nodes"]>): readonly string[] {
-  return nodes[name] === undefined ? [`  ${fieldFor(name)} = peer(() => ${name});`] : [];
-}
-
-/** Returns the id of a role's only node, which is also the client's field for it: `lockServer` for `LockServer`. */
-function fieldFor(role: string): string {
-  return role.charAt(0).toLowerCase() + role.slice(1);
 }

@@ -17,6 +17,7 @@ export interface RequestOptions {
 
 /** The compiler answers requests in order, and reuses its work while the files are equal. Only `verify` runs them. */
 export interface Engine {
+  identify(files: Files, options?: RequestOptions): Promise<Subject>;
   /** Returns the diagnostics that precede code generation, with label and help. TypeScript's have the code RVN100. */
   analyse(files: Files, options?: RequestOptions): Promise<readonly Diagnostic[]>;
   generate(files: Files, options?: RequestOptions): Promise<Generated>;
@@ -34,11 +35,20 @@ export interface Engine {
   verify(files: Files, options?: RequestOptions & { readonly force?: boolean }): Promise<Verdict>;
 }
 
+/** What the files hold. */
+export interface Subject {
+  readonly kind: "protocol" | "service" | "inPlace";
+  /** The files that only a protocol has, such as the plan. */
+  readonly ignored: readonly string[];
+}
+
 export interface Generated {
   /** Those of `analyse`, and those that the check of the output adds. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Paths begin with `rewritten/`. There are no source maps, and no files if a diagnostic is an error. */
+  /** Paths begin with `rewritten/`, except for code in place. There are no source maps, and no files after an error. */
   readonly files: readonly { readonly path: string; readonly text: string }[];
+  /** What `riven check` says of an accepted service, or of each handler of code in place. */
+  readonly summary?: readonly string[];
 }
 
 export interface Drawing {

@@ -34,6 +34,7 @@ export function createEngine(base: URL, patience = { compiler: 60, verifier: 10 
   };
 
   return {
+    identify: (files, options) => ask("identify", files, options),
     analyse: (files, options) => ask("analyse", files, options),
     generate: (files, options) => ask("generate", files, options),
     draw: (files, options) => ask("draw", files, options),

@@ -3,10 +3,11 @@ import type { Diagnostic, Fix } from "../../../plugin/diagnostics/diagnostic.ts"
 import type { Hover } from "../../../plugin/editor/engine/describeAt.ts";
 import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
 import type { Recording } from "../../../tools/viz/run/recording.ts";
-import type { Drawing, EngineError, Files, Generated, LegalRewrite, Verdict } from "./api.ts";
+import type { Drawing, EngineError, Files, Generated, LegalRewrite, Subject, Verdict } from "./api.ts";
 
 /** The operations of the compiler's worker on the files of a request. */
 export interface Operations {
+  readonly identify: () => Subject;
   readonly analyse: () => readonly Diagnostic[];
   readonly generate: () => Generated;
   readonly draw: () => Promise<Drawing | undefined>;

@@ -22,6 +22,8 @@ interface WorkbenchProps {
   readonly notify: Notify;
 }
 
+const HEADINGS = { protocol: "Protocol", service: "Service", inPlace: "Code in place" };
+
 export function Workbench({ engine, initial, onEdit, notify }: WorkbenchProps): JSX.Element {
   const [editors] = useState<Editors>((): Editors => {
     const edited = (files: Files): void => {
@@ -33,7 +35,7 @@ export function Workbench({ engine, initial, onEdit, notify }: WorkbenchProps): 
   useLayoutEffect(() => () => editors.destroy(), []);
   const [unedited] = useState(editors.files);
   const analysis = useAnalysis(engine, editors.files);
-  const [shown, setShown] = useState(PROTOCOL);
+  const [chosen, setShown] = useState(PROTOCOL);
   const [listsRewrites, setListsRewrites] = useState(false);
 
   const applyFix = (fix: Fix, files: Files): void => {
@@ -57,14 +59,16 @@ export function Workbench({ engine, initial, onEdit, notify }: WorkbenchProps): 
     if (first !== undefined && checked?.files === unedited) editors.scrollTo(first.span);
   }, [checked?.files]);
 
-  const sources = [...editors.views].filter(([name]) => name !== PLAN);
+  const { kind = "protocol", ignored = [] } = checked?.subject ?? {};
+  const sources = [...editors.views].filter(([name]) => name !== PLAN && !ignored.includes(name));
+  const shown = ignored.includes(chosen) ? PROTOCOL : chosen;
   const plan = editors.views.get(PLAN);
   return (
     <main>
       <div class="sources">
         <section class="pane protocol" aria-label="Protocol">
           <header>
-            <h2>Protocol</h2>
+            <h2>{HEADINGS[kind]}</h2>
             <Tabs
               label="File"
               tabs={sources.map(([name]) => ({ tab: name, name }))}
@@ -76,7 +80,7 @@ export function Workbench({ engine, initial, onEdit, notify }: WorkbenchProps): 
             <CodeView key={name} view={view} hidden={name !== shown} />
           ))}
         </section>
-        <section class="pane plan" aria-label="Plan">
+        <section class="pane plan" aria-label="Plan" hidden={kind !== "protocol"}>
           <header>
             <h2>
               Plan <span class="of">{PLAN}</span>
@@ -90,7 +94,7 @@ export function Workbench({ engine, initial, onEdit, notify }: WorkbenchProps): 
               {listsRewrites ? "Hide legal rewrites" : "List legal rewrites"}
             </button>
           </header>
-          {listsRewrites && (
+          {listsRewrites && kind === "protocol" && (
             <ErrorBoundary result={checked}>
               <Rewrites engine={engine} analysis={analysis} onAdd={applyFix} />
             </ErrorBoundary>

@@ -33,12 +33,6 @@ export class Engine {
   readonly #unsaved = new Map<string, string>();
   readonly #programs = new SharedPrograms(this.#unsaved);
   readonly #analysed = new Map<string, Analysed>();
-  readonly #compile: typeof compileForThreads;
-
-  /** @param compile With `compileProject`, every service is analysed as for a cluster. */
-  constructor(compile = compileForThreads) {
-    this.#compile = compile;
-  }
 
   /**
    * Returns the folder of the protocol that contains a file, if any.
@@ -107,7 +101,7 @@ export class Engine {
       this.#analysed.set(folder, { result, reached: undefined, isComplete: true });
       return result;
     }
-    const result = this.#compile(opened.project, { ...options, emit: false });
+    const result = compileForThreads(opened.project, { ...options, emit: false });
     // The proof of a service reads the application too.
     const reached = result.services === undefined ? filesReached(opened.project) : undefined;
     this.#analysed.set(folder, { result, reached, isComplete: false });

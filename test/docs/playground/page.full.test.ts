@@ -1,79 +1,28 @@
 /** Uses the built playground as a visitor does. The tests share one tab, because the compiler takes seconds to start. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import type { Browser, Locator, Page } from "playwright-core";
-import type { Files } from "../../../docs/playground/engine/api.ts";
 import { encodeFiles } from "../../../docs/playground/page/session/link.ts";
 import { catalog, type Code } from "../../../plugin/diagnostics/catalog.ts";
 import { readPage } from "../../../plugin/diagnostics/readPage.ts";
-import { readExamples } from "../../../scripts/docs/examples.ts";
-import { buildPlayground } from "../../../scripts/docs/playground.ts";
 import { withPlaygroundLinks } from "../../../scripts/docs/playgroundLinks.ts";
-import { launchChromium, serve, type Site } from "../../../scripts/lib/browser.ts";
 import { byTier, isNightly, itNightly, nightlyOnly } from "../../support/tier.ts";
+import {
+  button,
+  editor,
+  examples,
+  heading,
+  lacks,
+  menu,
+  notice,
+  open,
+  openChanged,
+  page,
+  region,
+  shows,
+  site,
+  typeAtStart,
+  usePlayground,
+} from "./openPage.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "riven-playground-"));
-const examples = new Map(readExamples().map(({ id, files }) => [id, files]));
-let site: Site;
-let browser: Browser;
-let page: Page;
-/** Uncaught errors, and requests for anything outside the playground's folder. */
-const problems: string[] = [];
-
-beforeAll(async () => {
-  site = await serve(folder);
-  browser = await launchChromium();
-  await buildPlayground(folder);
-  page = await browser.newPage({
-    // CodeMirror renders only the lines near the viewport.
-    viewport: { width: 1440, height: 1200 },
-    reducedMotion: "reduce",
-    permissions: ["clipboard-read", "clipboard-write"],
-  });
-  page.setDefaultTimeout(120_000);
-  page.on("pageerror", (error) => problems.push(String(error)));
-  page.on("request", (request) => {
-    if (![site.url, "blob:"].some((start) => request.url().startsWith(start))) problems.push(request.url());
-  });
-  await page.goto(site.url);
-});
-afterEach(() => expect(problems.splice(0)).toEqual([]));
-afterAll(async () => {
-  site.close();
-  rmSync(folder, { recursive: true });
-  await browser.close();
-});
-
-const button = (name: string | RegExp): Locator => page.getByRole("button", { name, exact: true }).first();
-const editor = (name = "protocol.ts"): Locator => page.getByRole("textbox", { name });
-const region = (name: string): Locator => page.getByRole("region", { name, exact: true });
-const notice = (): Locator => page.getByRole("alert").getByRole("paragraph");
-const menu = (): Locator => page.getByRole("combobox", { name: "Example" });
-const shows = (place: Locator, text: string | RegExp): Promise<void> =>
-  place.filter({ hasText: text }).first().waitFor();
-const lacks = (place: Locator, text: string): Promise<void> => place.filter({ hasNotText: text }).waitFor();
-const heading = (name: string): Promise<void> => page.getByRole("heading", { name }).waitFor();
-
-/** Follows a link, and waits until its files have replaced the open ones. */
-async function open(fragment: string): Promise<void> {
-  await page.locator("main").waitFor();
-  await page.evaluate(`document.querySelector("main").id = "old"; history.pushState(null, "", "#")`);
-  await page.goto(site.url + fragment);
-  await page.locator("main:not(#old)").waitFor();
-}
-
-/** Opens a link that holds an example, with one change to one file. */
-async function openChanged(id: string, name: string, old: string | RegExp, replacement: string): Promise<void> {
-  const files: Files = examples.get(id) ?? {};
-  expect(files[name]).toMatch(old);
-  await open(`#code=${await encodeFiles({ ...files, [name]: files[name]?.replace(old, () => replacement) ?? "" })}`);
-}
-
-async function typeAtStart(text: string, name?: string): Promise<void> {
-  await editor(name).press("ControlOrMeta+Home");
-  await page.keyboard.insertText(text);
-}
+usePlayground();
 
 describe("a first visit", () => {
   it("starts with a refusal, and runs nothing", async () => {
@@ -191,7 +140,7 @@ describe("the examples", () => {
     for (const code of codes) {
       const links = withPlaygroundLinks(readPage(code).markdown).matchAll(/\(\/playground\/#example=(.*?)\)/g);
       expect([...links].map(([, id = ""]) => examples.get(id))).toEqual([
-        readPage(code).wrong.files,
+        expect.objectContaining(readPage(code).wrong.files),
         readPage(code).right.files,
       ]);
     }

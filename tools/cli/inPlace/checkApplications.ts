@@ -1,5 +1,6 @@
 /** What `riven check` and `riven explain` print for the uses of `Ahead`. */
 import { count, withAbsoluteFiles } from "../../../plugin/diagnostics/index.ts";
+import { describeAhead } from "../../../plugin/internal.ts";
 import type { CheckedApplication } from "../../build/buildInPlace.ts";
 import type { Context } from "../context.ts";
 import { displayPath } from "../folder.ts";
@@ -10,11 +11,7 @@ export function checkApplications(applications: readonly CheckedApplication[]): 
     diagnostics.map((each) => withAbsoluteFiles(each, root)),
   );
   const handlers = applications.flatMap((application) => application.handlers);
-  const lines = handlers.map(({ name, functions }) =>
-    functions.length === 0
-      ? `${name} keeps its place in the queue.`
-      : `${name} has workers compute ${functions.join(", ")}.`,
-  );
+  const lines = handlers.map(describeAhead);
   const verdict = `${count(handlers.length, "handler")} with Ahead: ${diagnostics.length === 0 ? "no problems found" : "no errors"}.`;
   const isAccepted = diagnostics.every(({ severity }) => severity !== "error");
   return { diagnostics, text: isAccepted ? [...lines, verdict].join("\n") : "", result: { handlers } };

@@ -1,15 +1,16 @@
 /** Answers the page with the engine of the editors. Nothing here executes the visitor's code. */
-import { helpOf, labelOf, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { helpOf, isError, labelOf, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { describeAt } from "../../../../plugin/editor/engine/describeAt.ts";
 import { describeStep, proveStep } from "../../../../plugin/editor/engine/planSteps.ts";
 import { StepSearch } from "../../../../plugin/editor/engine/stepSearch.ts";
 import { offerFixes } from "../../../../plugin/fixes/offerFixes.ts";
 import type { CompileResult } from "../../../../plugin/compileResult.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { compileForThreads } from "../../../../plugin/compileForThreads.ts";
+import { describeServices, describeThreadsOnly } from "../../../../plugin/describe/describeServices.ts";
 import { inferRewrites } from "../../../../plugin/planner/inferRewrites.ts";
 import { computeLayout } from "../../../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../../../tools/viz/picture/describePicture.ts";
-import type { LegalRewrite, Verdict } from "../api.ts";
+import type { Generated, LegalRewrite, Verdict } from "../api.ts";
 import { loadError } from "../download.ts";
 import type { Operations } from "../messages.ts";
 import { FOLDER, type Project } from "./project.ts";
@@ -29,16 +30,22 @@ export function operationsOn(project: Project, progress: Progress): Operations {
     const result = engine.analyse(FOLDER, { precise: true });
     return hasProtocol(result) ? result : undefined;
   };
+  const isInPlace = project.subject.kind === "inPlace";
+  const complete = (diagnostics: readonly Diagnostic[]): readonly Diagnostic[] =>
+    [...diagnostics, ...project.syntaxErrors.filter((error) => !diagnostics.some(isAt(error)))].map(withDefaults);
   return {
-    analyse: () => engine.analyse(FOLDER).diagnostics.map(withDefaults),
+    identify: () => project.subject,
+    analyse: () => complete((isInPlace ? project.inPlace : engine.analyse(FOLDER)).diagnostics),
     generate() {
       progress.report("Generating the components");
-      const { diagnostics, files } = engine.check(FOLDER);
-      return { diagnostics: diagnostics.map(withDefaults), files: files.filter(({ path }) => path.endsWith(".ts")) };
+      const generated = isInPlace ? project.inPlace : generatedOf(engine.build(FOLDER));
+      return { ...generated, diagnostics: complete(generated.diagnostics) };
     },
     async draw() {
-      if (analysePrecisely() === undefined) return undefined;
-      const result = engine.check(FOLDER);
+      analysePrecisely();
+      // Only a build derives the components of a plain service.
+      const result = engine.build(FOLDER);
+      if (!hasProtocol(result)) return undefined;
       await progress.pause("Exploring the rewrites");
       const names = { name: "playground", folder: ".", file: (file: string) => file };
       const picture = describePicture({ ...result, exploration: inferRewrites(result.protocol) }, names);
@@ -46,14 +53,13 @@ export function operationsOn(project: Project, progress: Progress): Operations {
       await import("@hpcc-js/wasm-graphviz").catch(() => Promise.reject(loadError("Graphviz")));
       return { picture, layouts: await computeLayout(picture) };
     },
-    fixes({ code, message, span }) {
+    fixes(diagnostic) {
       const result = engine.check(FOLDER);
-      if (!hasProtocol(result)) return [];
-      const isWanted = (one: Diagnostic): boolean =>
-        one.code === code && one.message === message && one.span.file === span.file && one.span.start === span.start;
+      if (!hasProtocol(result)) return diagnostic.fixes;
+      const isWanted = (one: Diagnostic): boolean => isAt(diagnostic)(one) && one.message === diagnostic.message;
       const compile: Parameters<typeof offerFixes>[3] = (edited) => {
         progress.report("Testing a fix");
-        return compileProject(edited).diagnostics;
+        return compileForThreads(edited).diagnostics;
       };
       return offerFixes(engine.open(FOLDER), result.diagnostics, result, compile, isWanted).find(isWanted)?.fixes ?? [];
     },
@@ -62,15 +68,15 @@ export function operationsOn(project: Project, progress: Progress): Operations {
       return result === undefined ? [] : findRewrites(project, result, progress);
     },
     hover(file, offset) {
-      const result = analysePrecisely();
-      return result && describeAt(result, file, offset);
+      const result = engine.analyse(FOLDER, { precise: true });
+      return result.isUnreadable ? undefined : describeAt(result, file, offset);
     },
     async prepare(force) {
       progress.report("Building the rewrite");
       const prepared = await prepare(project, force);
       return "kind" in prepared ? explained(prepared) : prepared;
     },
-    conclude: (json) => explained(conclude(json, engine.analyse(FOLDER), project.files)),
+    conclude: (json) => explained(conclude(json, engine.build(FOLDER), project.files)),
   };
 }
 
@@ -91,6 +97,20 @@ async function findRewrites({ engine }: Project, result: CompileResult, progress
     }
   }
   return rewrites;
+}
+
+function generatedOf(built: CompileResult): Generated {
+  const { diagnostics, files, services = [] } = built;
+  const isDescribed = services.length > 0 && !diagnostics.some(isError);
+  return {
+    diagnostics,
+    files: files.filter(({ path }) => path.endsWith(".ts")),
+    ...(isDescribed && { summary: [...describeServices(built), ...describeThreadsOnly(services)] }),
+  };
+}
+
+function isAt({ code, span }: Diagnostic): (other: Diagnostic) => boolean {
+  return (other) => other.code === code && other.span.file === span.file && other.span.start === span.start;
 }
 
 function hasProtocol({ isUnreadable, protocol }: CompileResult): boolean {

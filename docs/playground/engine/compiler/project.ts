@@ -1,12 +1,16 @@
 /** Keeps the visitor's files on the disk in memory, as a project that has installed Riven. */
 import { ts } from "ts-morph";
+import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { isProtocolFile, PLAN_FILE } from "../../../../plugin/frontend/config/protocolFolder.ts";
 import { Engine } from "../../../../plugin/editor/engine/engine.ts";
 import type { DiskChange } from "../../../../plugin/frontend/project/diskChanges.ts";
 import { isSelfContained } from "../../../../plugin/frontend/project/leanProgram.ts";
-import { EngineError, type Files } from "../api.ts";
+import { EngineError, type Files, type Generated, type Subject } from "../api.ts";
 import { download } from "../download.ts";
 import { deleteFile, directoryExists, fileExists, readFile, writeFile } from "../node/disk.ts";
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { generateInPlace } from "./inPlace.ts";
+import { subjectOf } from "./subject.ts";
+import { findSyntaxError } from "./syntaxErrors.ts";
 
 export const FOLDER = "/playground";
 
@@ -22,9 +26,11 @@ const OPTIONS = {
 };
 
 export class Project {
-  /** The playground draws and simulates components, which a plain service does not have. */
-  readonly engine = new Engine(compileProject);
+  readonly engine = new Engine();
+  #subject = subjectOf({});
+  /** Those that count. */
   #files: Files = {};
+  #inPlace: Generated | undefined;
   #hasNodeTypes = false;
 
   static async create(): Promise<Project> {
@@ -52,9 +58,26 @@ export class Project {
     return this.#files;
   }
 
-  async update(files: Files): Promise<void> {
-    const invalid = Object.keys(files).find((name) => !FILE_NAME.test(name));
+  get subject(): Subject {
+    return this.#subject;
+  }
+
+  get inPlace(): Generated {
+    return (this.#inPlace ??= generateInPlace(Object.keys(this.#files).map((name) => `${FOLDER}/${name}`)));
+  }
+
+  /** Those of files such as `run.ts`, which the compiler does not read. */
+  get syntaxErrors(): readonly Diagnostic[] {
+    return Object.entries(this.#files)
+      .filter(([name]) => !isProtocolFile(name) && name !== PLAN_FILE)
+      .flatMap(([name, text]) => findSyntaxError(name, text) ?? []);
+  }
+
+  async update(all: Files): Promise<void> {
+    const invalid = Object.keys(all).find((name) => !FILE_NAME.test(name));
     if (invalid !== undefined) throw new EngineError("load", `${invalid} is not the name of a TypeScript file.`);
+    this.#subject = subjectOf(all);
+    const files = Object.fromEntries(Object.entries(all).filter(([name]) => !this.#subject.ignored.includes(name)));
     const changes: DiskChange[] = [];
     for (const name of Object.keys({ ...this.#files, ...files })) {
       const [file, before, text] = [`${FOLDER}/${name}`, this.#files[name], files[name]];
@@ -64,6 +87,7 @@ export class Project {
       changes.push({ file, kind: text === undefined ? "deleted" : before === undefined ? "created" : "written" });
     }
     this.#files = files;
+    if (changes.length > 0) this.#inPlace = undefined;
     this.engine.changedOnDisk(changes);
     // Like the command line, read the types of Node only for a protocol that needs them.
     if (changes.length === 0 || this.#hasNodeTypes || this.#isSelfContained()) return;
@@ -73,6 +97,7 @@ export class Project {
   }
 
   #isSelfContained(): boolean {
+    if (this.#subject.kind === "inPlace") return false;
     try {
       return isSelfContained(this.engine.open(FOLDER));
     } catch {

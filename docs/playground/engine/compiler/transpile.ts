@@ -9,13 +9,9 @@ requirable.set("@babel/parser", parser).set("@jridgewell/trace-mapping", mapping
 
 /** Returns the body of a function of `exports`, `require` and `$importMeta`. */
 export function transpile(text: string, path: string): string {
-  const { outputText: plain, diagnostics: [error] = [] } = ts.transpileModule(text, {
+  const { outputText: plain } = ts.transpileModule(text, {
     compilerOptions: { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, removeComments: true },
-    reportDiagnostics: true,
   });
-  // The compiler does not read run.ts, and TypeScript would run its guess at what the author meant.
-  if (error !== undefined)
-    return `throw new SyntaxError(${JSON.stringify(ts.flattenDiagnosticMessageText(error.messageText, " "))});`;
   return ts.transpileModule(bindModule(plain, path)?.code ?? plain, {
     fileName: "module.js",
     compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS },

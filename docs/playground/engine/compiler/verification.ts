@@ -10,11 +10,13 @@ import type { Files, Verdict } from "../api.ts";
 import type { SandboxJob, SandboxResult } from "../messages.ts";
 import { FOLDER, type Project } from "./project.ts";
 
-export async function prepare({ engine, files }: Project, force: boolean): Promise<SandboxJob | Verdict> {
-  const checked = engine.check(FOLDER);
+export async function prepare({ engine, files, syntaxErrors }: Project, force: boolean): Promise<SandboxJob | Verdict> {
+  if (syntaxErrors.length > 0) return inconclusive("The code has errors.", syntaxErrors);
+  const checked = engine.build(FOLDER);
   const isForced = force && !checked.isUnreadable && checked.plans.length > 0 && checked.diagnostics.some(isError);
   const compiled = isForced ? compileProject(engine.open(FOLDER), { forceUnsafe: true }) : checked;
-  const job = jobForOutput(compiled);
+  // A browser has no threads for the test of a plain service, so its components for a cluster are simulated.
+  const job = jobForOutput(compiled, "cluster");
   if (job === undefined) {
     const errors = compiled.diagnostics.filter(isError);
     if (errors.length === 0) return inconclusive("There is no plan, and so no rewrite to verify.");

@@ -20,7 +20,7 @@ export function GeneratedFiles({ files }: Pick<Generated, "files">): JSX.Element
   );
   useLayoutEffect(() => () => view?.destroy(), [view]);
   if (file === undefined || view === undefined)
-    return <p class="empty">Riven generates code only for an accepted plan.</p>;
+    return <p class="empty">Riven generates code only when it has found no error.</p>;
   const tabs = files.map(({ path }) => ({ tab: path, name: path.replace(/^rewritten\//, "") }));
   return (
     <>

@@ -28,6 +28,11 @@ const TABS = [
   { tab: "verifier", name: "Verifier" },
 ] as const;
 
+const ABOUT_IN_PLACE =
+  "The class keeps its thread. Calls wait in one queue while workers compute their `pure` calls, and then run in order. " +
+  "The generated code shows what the workers load. Riven has checked this code, but does not read packages, so `pure` " +
+  "remains your claim. In a project, `riven verify -- npm test` tests it with your calls.";
+
 export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JSX.Element {
   const { files, checked, drawn, generated } = analysis;
   const [tab, setTab] = useState<(typeof TABS)[number]["tab"]>("overview");
@@ -36,6 +41,7 @@ export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JS
     if (tab === "verifier") setTab("overview");
   }, [files]);
   const status = statusOf(analysis);
+  const isInPlace = checked?.subject.kind === "inPlace";
   const verify = (): void => {
     start(status.kind === "refused");
     setTab("verifier");
@@ -43,8 +49,8 @@ export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JS
   const actionOf = (): { readonly name: string; readonly run: () => void } | undefined => {
     if (verification?.kind === "running") return { name: "Stop", run: stop };
     if (status.kind === "failed") return { name: "Try again", run: analysis.retry };
-    if (status.kind === "refused") return { name: "Show me the failure", run: verify };
-    return status.kind === "accepted" ? { name: "Verify", run: verify } : undefined;
+    if (status.canVerify !== true) return undefined;
+    return { name: status.kind === "refused" ? "Show me the failure" : "Verify", run: verify };
   };
   const action = actionOf();
   return (
@@ -52,7 +58,9 @@ export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JS
       <section class={`verdict ${status.kind}`} aria-label="Verdict">
         <div role="status">
           <h2>{status.title}</h2>
-          <p>{status.detail}</p>
+          <p>
+            <Prose text={status.detail} />
+          </p>
           <p class="announced">{verification && <Prose text={headlineOf(verification)} />}</p>
         </div>
         {action !== undefined && (
@@ -63,7 +71,12 @@ export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JS
       </section>
       <section class="pane results" aria-label="Results" aria-busy={!analysis.isDone && status.kind !== "failed"}>
         <header>
-          <Tabs label="Result" tabs={TABS} current={tab} onChoose={setTab} />
+          <Tabs
+            label="Result"
+            tabs={isInPlace ? TABS.filter((one) => one.tab !== "verifier") : TABS}
+            current={tab}
+            onChoose={setTab}
+          />
         </header>
         {tab === "overview" && (
           <div class="scroll">
@@ -75,6 +88,11 @@ export function Results({ engine, analysis, onFix, onReveal }: ResultsProps): JS
                   onReveal={onReveal}
                 />
               </div>
+            )}
+            {isInPlace && status.kind === "accepted" && (
+              <p class="empty">
+                <Prose text={ABOUT_IN_PLACE} />
+              </p>
             )}
             {drawn !== undefined && (
               <div inert={drawn.files !== files}>

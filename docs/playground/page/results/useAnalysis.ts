@@ -1,19 +1,24 @@
 /** Asks the compiler about the files after each pause in the typing. Old results remain until new ones replace them. */
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
-import type { Drawing, Engine, Files, Generated } from "../../engine/api.ts";
+import type { Drawing, Engine, Files, Generated, Subject } from "../../engine/api.ts";
 import { messageOf } from "../notice.tsx";
 
 export interface Checked {
   /** The texts to which the spans and the fixes refer. */
   readonly files: Files;
+  readonly subject: Subject;
   readonly diagnostics: readonly Diagnostic[];
 }
 
 interface Answers {
   readonly checked?: Checked;
-  readonly drawn?: { readonly files: Files; readonly drawing: Drawing };
-  readonly generated?: { readonly files: Files; readonly output: Generated["files"] };
+  readonly drawn?: { readonly files: Files; readonly drawing: Drawing } | undefined;
+  readonly generated?: {
+    readonly files: Files;
+    readonly output: Generated["files"];
+    readonly summary: readonly string[];
+  };
   readonly ended?: { readonly files: Files; readonly failure?: string } | undefined;
 }
 
@@ -68,13 +73,18 @@ async function analyse(
   signal: AbortSignal,
   publish: (news: Answers) => void,
 ): Promise<void> {
-  publish({ checked: { files, diagnostics: errorsFirst(await engine.analyse(files, { signal })) } });
+  const subject = await engine.identify(files, { signal });
+  publish({ checked: { files, subject, diagnostics: errorsFirst(await engine.analyse(files, { signal })) } });
   const generated = await engine.generate(files, { signal });
   let diagnostics = errorsFirst(generated.diagnostics);
-  publish({ checked: { files, diagnostics }, generated: { files, output: generated.files } });
+  const { files: output, summary = [] } = generated;
+  publish({ checked: { files, subject, diagnostics }, generated: { files, output, summary } });
+  const hasErrors = diagnostics[0]?.severity === "error";
   const draw = async (): Promise<void> => {
     const drawing = await engine.draw(files, { signal });
+    // The last diagram stays while the visitor is typing, but not beside code that has none.
     if (drawing !== undefined) publish({ drawn: { files, drawing } });
+    else if (!hasErrors || subject.kind === "inPlace") publish({ drawn: undefined });
   };
   const findFixes = async (): Promise<void> => {
     for (const [index, diagnostic] of diagnostics.slice(0, MAX_FIXED).entries()) {
@@ -82,10 +92,9 @@ async function analyse(
         ...diagnostic,
         fixes: await engine.fixes(files, diagnostic, { signal }),
       });
-      publish({ checked: { files, diagnostics } });
+      publish({ checked: { files, subject, diagnostics } });
     }
   };
-  const hasErrors = diagnostics[0]?.severity === "error";
   for (const step of hasErrors ? [findFixes, draw] : [draw, findFixes]) await step();
 }
 

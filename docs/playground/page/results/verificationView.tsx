@@ -18,6 +18,7 @@ interface VerificationViewProps {
 export function VerificationView({ verification, picture, onReveal }: VerificationViewProps): JSX.Element {
   const verdict = verification?.kind === "done" ? verification.verdict : undefined;
   const run = verdict?.kind === "counterexample" ? verdict.run : null;
+  const gaps = verdict?.kind === "pass" ? verdict.gaps : [];
   const recording = useMemo(() => run && parseRecording(run, "the run"), [run]);
   const outcome = useRef<HTMLDivElement>(null);
   // On a narrow screen, the editors lie between the button and its result.
@@ -40,6 +41,11 @@ export function VerificationView({ verification, picture, onReveal }: Verificati
         <p>
           <Prose text={explanationOf(verification)} />
         </p>
+        {gaps.map((gap, index) => (
+          <p key={index} class="dim">
+            <Prose text={gap} />
+          </p>
+        ))}
         {verification.kind === "running" && <progress aria-label="Verifying" />}
       </div>
       {recording !== null && <Run picture={picture} recording={recording} />}
@@ -74,5 +80,5 @@ function explanationOf(verification: Verification): string {
   const work = `The verifier compared ${verdict.runs.toLocaleString("en")} simulated runs, of ${verdict.steps.toLocaleString("en")} steps in all, with the original.`;
   return forced
     ? `${work} That does not make the plan safe: the failure may need other inputs or a rarer schedule. The refusal may also be cautious, because Riven accepts only what it can prove.`
-    : [work, ...verdict.gaps].join(" ");
+    : work;
 }

@@ -9,8 +9,6 @@ export interface Workload {
   readonly client: { readonly request: string; readonly [message: string]: string };
   /** Replaces `client` for the right example, if that has different messages. */
   readonly rightClient?: Workload["client"];
-  /** The number of nodes of each role that has more than one. */
-  readonly nodes?: { readonly [role: string]: number };
   /**
    * Set if the failure needs a crash.
    *

@@ -1,4 +1,5 @@
 /** Objects that the log may not restore exactly, and ways to use them. All texts are both JavaScript and TypeScript. */
+import { ITERATOR_KEY } from "../../../plugin/core/library/row.ts";
 import { ROWS } from "../../../plugin/core/library/table.ts";
 
 export const MODULE = `
@@ -120,8 +121,10 @@ const ARGUMENTS = [
 /** Calls every synchronous member of the library table, so that a new row is tested without a change to this file. */
 function callsOf(name: string): readonly string[] {
   const [, member] = name.split(".prototype.");
-  if (member !== undefined)
-    return ["a", "v"].flatMap((on) => [`${on}.${member}`, ...ARGUMENTS.map((args) => `${on}.${member}(${args})`)]);
+  if (member !== undefined) {
+    const access = member === ITERATOR_KEY ? "[Symbol.iterator]" : `.${member}`;
+    return ["a", "v"].flatMap((on) => [`${on}${access}`, ...ARGUMENTS.map((args) => `${on}${access}(${args})`)]);
+  }
   const callee = name.replace(/^(util|crypto|assert)#/, "$1.");
   return /[#$]|\.$/.test(callee) ? [] : ARGUMENTS.map((args) => `${callee}(${args})`);
 }

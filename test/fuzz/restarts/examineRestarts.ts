@@ -134,15 +134,17 @@ function isAlwaysOpaque(value: string): boolean {
 }
 
 /**
- * Consecutive seeds take the values in turn, and then the next revealing use of each.
+ * Consecutive seeds take the values in turn, and then the next revealing use of each. The uses wrap around, because a
+ * random seed is far beyond their number.
  *
  * @param distort Seeds a fault in the result of the analysis.
  */
 export function examineRestarts(seed: number, distort = (role: Role): Role => role) {
   const value = VALUES[seed % VALUES.length] ?? "";
   if (isAlwaysOpaque(value)) return { kind: "opaque value" };
-  const use = revealingUses(value)[Math.floor(seed / VALUES.length)];
-  if (use === undefined) return { kind: "no further use" };
+  const uses = revealingUses(value);
+  const use = uses[Math.floor(seed / VALUES.length) % uses.length];
+  if (use === undefined) return { kind: "no revealing use" };
   const files = protocolOf(value, use, DURABLE);
   const role = distort(analyse(files));
   if (isOpaque(role))

@@ -1,6 +1,6 @@
 /** Combines all kinds of edges into the activation order of a run. */
 import { coordinationKind, type DeployedInstance } from "../../../../runtime/index.ts";
-import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
+import type { Activation, Fragment, SimulatedRun } from "../../../simulator/index.ts";
 import { ActivationGraph } from "./activationGraph.ts";
 import { addConflictOrder } from "./conflictOrder.ts";
 import { contributorsOf, inferInfluences, type Influences } from "./contributors.ts";
@@ -14,7 +14,7 @@ import {
   addStartOrder,
 } from "./messageOrder.ts";
 import type { ReplayAction } from "../replayOriginal.ts";
-import { ignoredAt } from "../visibleRun.ts";
+import { ignoredAt, mayHaveLostSends } from "../visibleRun.ts";
 import { decisionOf, isLoan, replicationOf } from "../../replication.ts";
 
 export interface ImpliedOrder {
@@ -95,6 +95,7 @@ export function actionsInOrder(
   if (influences !== undefined) putReadersAfterWriters(successors, run, graph, influences);
   putSharedLoansTogether(successors, run, graph);
   putInterruptedLast(successors, run, graph);
+  putSuppressedBeforeUnstable(successors, run, graph);
   const order = topologicalOrder(successors, (number) => times[number] ?? 0);
   const vertices = order
     .flatMap((number) => graph.vertices[number] ?? [])
@@ -174,6 +175,51 @@ function putInterruptedLast(
     const holder = last.fragments.find(({ durability }) => durability.held > 0)?.instance;
     if (holder !== undefined) putLast(last, ({ component }) => component !== holder.component);
   }
+}
+
+/**
+ * A suppressed forward reads no cell, so no conflict edge places its activation. The original reads the maximum there,
+ * and would wait for the record of any write that has raised it. This puts the activation before those whose records
+ * were unstable when it ran, except where that would create a cycle. The forward that covers it is not among them,
+ * because that was acknowledged. If it was not, the original raises the maximum, and the replay reports the difference.
+ */
+function putSuppressedBeforeUnstable(
+  successors: readonly Map<number, unknown>[],
+  { activations, deployment }: SimulatedRun,
+  graph: ActivationGraph,
+): void {
+  for (const [role, { handlers }] of Object.entries(deployment.table.roles)) {
+    const receivers = Object.values(handlers).flatMap(({ above, component }) => (above === undefined ? [] : component));
+    if (receivers.length === 0) continue;
+    const ofRole = activations.filter(({ node }) => node.role === role);
+    const unforwarded = ofRole.filter(
+      (one) =>
+        one.fragments.length === 1 &&
+        !mayHaveLostSends(one) &&
+        one.fragments.every(({ instance }) => !receivers.includes(instance.component)),
+    );
+    for (const writer of ofRole) {
+      const unaware = unforwarded.filter(
+        ({ node, incarnation, fragments }) =>
+          node === writer.node &&
+          incarnation === writer.incarnation &&
+          fragments.some((one) => isUnstableFor(one, writer)),
+      );
+      putAfter(successors, graph, writer, unaware);
+    }
+  }
+}
+
+/** Tests whether `writer` had begun when a fragment ran, and its record on another instance was not yet stable. */
+function isUnstableFor(fragment: Fragment, { fragments, undone }: Activation): boolean {
+  const ran = [...fragments, ...undone];
+  return (
+    ran.some(({ at }) => at <= fragment.at) &&
+    ran.some(
+      ({ instance, durability: { wroteRecord, stableAt = Infinity } }) =>
+        wroteRecord && instance !== fragment.instance && stableAt > fragment.at,
+    )
+  );
 }
 
 /** Adds an edge to `last` from each of `others` that does not already follow it. */

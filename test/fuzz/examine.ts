@@ -1,5 +1,6 @@
 /** Compiles and verifies one protocol with one plan. */
 import { dropSinks } from "../../plugin/analysis/footprints/dropSinks.ts";
+import { checkRewrite } from "../../plugin/collectDiagnostics.ts";
 import { createDiagnostic } from "../../plugin/diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { checkEmitted } from "../../plugin/emit/checkEmitted.ts";
@@ -18,8 +19,9 @@ import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclara
 import { validateLanguage } from "../../plugin/frontend/validate/validateLanguage.ts";
 import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
+import { UNORDERED } from "../../plugin/model/requestedPlan.ts";
 import { OUTPUT_FOLDER } from "../../plugin/generateOutput.ts";
-import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
+import { compileInAnyOrder, refusesReordering } from "../support/compileInAnyOrder.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { verifySystem, type Coverage, type Verification } from "../../tools/verify/index.ts";
@@ -79,11 +81,20 @@ export class Workbench {
 
   /** Produces the same result as {@link compilePlan}, without reading the protocol again. */
   compile(plan: FuzzedPlan, force = false): Compiled {
-    const open = this.#open.withTexts(new Map([[`${this.#open.folder}/${PLAN_FILE}`, printPlan(plan, this.#columns)]]));
+    const text = printPlan(plan, this.#columns);
+    const compiled = this.#compileText(text, force);
+    return force || !compiled.errors.some(refusesReordering)
+      ? compiled
+      : this.#compileText(`${text}\n${UNORDERED}\n`, false);
+  }
+
+  #compileText(text: string, force: boolean): Compiled {
+    const open = this.#open.withTexts(new Map([[`${this.#open.folder}/${PLAN_FILE}`, text]]));
     const requested = readPlans(open, roleDeclarations(open.sources));
     const protocol = dropSinks(this.#protocol, requested.plans);
     const { rewrite, diagnostics } = applyPlans(protocol, requested.plans, { force });
-    const errors = [...this.errors, ...requested.diagnostics, ...diagnostics].filter(isError);
+    const ofSteps = [...this.errors, ...requested.diagnostics, ...diagnostics].filter(isError);
+    const errors = ofSteps.length > 0 ? ofSteps : checkRewrite(protocol, requested.plans, rewrite).filter(isError);
     if (errors.length > 0 && !force) return { errors, files: [], rules: [] };
     const emitted = emit(open, protocol, rewrite, !force);
     return { errors: [...errors, ...emitted.errors], files: emitted.files, rules: rulesOf(rewrite) };

@@ -289,6 +289,8 @@ const installedPackages = (
           if (tsconfig === undefined && source === found.path) return undefined;
           return existsSync(source) ? { ...found, path: source } : found;
         }
+        // A library that is bundled takes its own files along.
+        if (path.startsWith(".") && isInstalledJavaScript(importer) && !isProjectModule(importer)) return undefined;
         if (external.some((name) => `${path}/`.startsWith(`${name}/`)))
           return kind === "require-call" || isEsModule(found.path)
             ? { path, external: true }

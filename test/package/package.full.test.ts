@@ -7,6 +7,7 @@ import {
   cpSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
@@ -15,6 +16,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { describeNightly, itNightly, nightlyOnly } from "../support/tier.ts";
@@ -120,6 +122,14 @@ test("installs a riven command that prints its help", () => {
   expect(readFileSync(bin, "utf8").startsWith("#!/usr/bin/env node\n")).toBe(true);
   const help = node(bin, "--help");
   for (const command of ["check", "explain", "build", "verify", "run"]) expect(help).toContain(`\n  ${command} `);
+});
+
+test("names no path of the machine that has built it", () => {
+  const entries = readdirSync(join(project, "node_modules", "riven", "dist"), { recursive: true, withFileTypes: true });
+  const files = entries.map(({ parentPath, name }) => join(parentPath, name)).filter((file) => /\.[cm]?js$/.test(file));
+  const dependencies = pathToFileURL(join(root, "node_modules")).pathname;
+  expect(files.filter((file) => readFileSync(file, "utf8").includes(dependencies))).toEqual([]);
+  expect(files).toContainEqual(expect.stringContaining("plainRuntime.mjs"));
 });
 
 test("ships every file that its documentation links to", () => {

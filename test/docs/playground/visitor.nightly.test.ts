@@ -119,6 +119,12 @@ describe("a service", () => {
     await heading('returned "user-1"; the original returns "user-2"');
   });
 
+  it.each(["RVN370", "RVN371"])("shows the refusal of its components too, such as %s", async (code) => {
+    await open(`#example=${code}`);
+    await heading("Service refused");
+    await shows(page.locator(".diagnostics summary b"), code);
+  });
+
   it("shows a lost transfer in three calls", async () => {
     await pasteOverOpeningExample(IMPORT + BANK);
     await heading("Service refused");

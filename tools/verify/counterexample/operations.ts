@@ -16,7 +16,7 @@ export interface Operation {
 }
 
 /** Before its first operation, a generated client draws its profile with at most this many choices. */
-const LONGEST_PROFILE = 4;
+const LONGEST_PROFILE = 5;
 
 /** Wraps a scheduler, and appends each operation of its run to `operations`. */
 export function recordOperations(scheduler: Scheduler, operations: Operation[]): Scheduler {

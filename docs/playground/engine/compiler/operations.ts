@@ -32,7 +32,11 @@ export function operationsOn(project: Project, progress: Progress): Operations {
   };
   const isInPlace = project.subject.kind === "inPlace";
   const complete = (diagnostics: readonly Diagnostic[]): readonly Diagnostic[] =>
-    [...diagnostics, ...project.syntaxErrors.filter((error) => !diagnostics.some(isAt(error)))].map(withDefaults);
+    [
+      ...diagnostics,
+      ...project.clusterRefusals,
+      ...project.syntaxErrors.filter((error) => !diagnostics.some(isAt(error))),
+    ].map(withDefaults);
   return {
     identify: () => project.subject,
     analyse: () => complete((isInPlace ? project.inPlace : engine.analyse(FOLDER)).diagnostics),

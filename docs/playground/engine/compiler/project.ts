@@ -1,6 +1,8 @@
 /** Keeps the visitor's files on the disk in memory, as a project that has installed Riven. */
 import { ts } from "ts-morph";
-import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { catalog } from "../../../../plugin/diagnostics/catalog.ts";
+import { compileProject } from "../../../../plugin/pipeline.ts";
+import { isError, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { isProtocolFile, PLAN_FILE } from "../../../../plugin/frontend/config/protocolFolder.ts";
 import { Engine } from "../../../../plugin/editor/engine/engine.ts";
 import type { DiskChange } from "../../../../plugin/frontend/project/diskChanges.ts";
@@ -31,6 +33,7 @@ export class Project {
   /** Those that count. */
   #files: Files = {};
   #inPlace: Generated | undefined;
+  #clusterRefusals: readonly Diagnostic[] | undefined;
   #hasNodeTypes = false;
 
   static async create(): Promise<Project> {
@@ -66,6 +69,20 @@ export class Project {
     return (this.#inPlace ??= generateInPlace(Object.keys(this.#files).map((name) => `${FOLDER}/${name}`)));
   }
 
+  /**
+   * Lists the further reasons for which the components of a refused service are refused. The verifier forces those
+   * components, and the pages of the diagnostics quote their refusals.
+   */
+  get clusterRefusals(): readonly Diagnostic[] {
+    if (this.#subject.kind !== "service") return [];
+    const refusalsIn = (all: readonly Diagnostic[]): readonly Diagnostic[] =>
+      all.filter((one) => isError(one) && catalog[one.code].group === "partitioning");
+    const shown = refusalsIn(this.engine.analyse(FOLDER).diagnostics).map(({ code }) => code);
+    if (shown.length === 0) return [];
+    this.#clusterRefusals ??= refusalsIn(compileProject(this.engine.open(FOLDER), { emit: false }).diagnostics);
+    return this.#clusterRefusals.filter(({ code }) => !shown.includes(code));
+  }
+
   /** Those of files such as `run.ts`, which the compiler does not read. */
   get syntaxErrors(): readonly Diagnostic[] {
     return Object.entries(this.#files)
@@ -87,7 +104,7 @@ export class Project {
       changes.push({ file, kind: text === undefined ? "deleted" : before === undefined ? "created" : "written" });
     }
     this.#files = files;
-    if (changes.length > 0) this.#inPlace = undefined;
+    if (changes.length > 0) this.#inPlace = this.#clusterRefusals = undefined;
     this.engine.changedOnDisk(changes);
     // Like the command line, read the types of Node only for a protocol that needs them.
     if (changes.length === 0 || this.#hasNodeTypes || this.#isSelfContained()) return;

@@ -7,7 +7,7 @@ import type { Example } from "../../plugin/diagnostics/readPage.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { compile } from "../../plugin/compile.ts";
-import { compileProject } from "../../plugin/pipeline.ts";
+import { compileForThreads } from "../../plugin/compileForThreads.ts";
 import { findAheadModules, seemsToImportAhead } from "../../plugin/loader/findAheadModules.ts";
 import { rewriteInPlace } from "../../plugin/loader/rewriteInPlace.ts";
 import { checkInPlace } from "../../tools/build/buildInPlace.ts";
@@ -42,7 +42,7 @@ export function checkExample(example: Example): readonly Diagnostic[] {
 }
 
 function diagnose({ files, command }: Example): readonly Diagnostic[] {
-  if (command === undefined) return compileProject(openInMemory(files)).diagnostics;
+  if (command === undefined) return compileForThreads(openInMemory(files)).diagnostics;
   if (Object.values(files).some(seemsToImportAhead)) return checkApplication(files, command === "riven build");
   return command === "riven build" ? buildOnDisk(files) : openOnDisk(files, command.split(" ").at(-1) ?? ".");
 }

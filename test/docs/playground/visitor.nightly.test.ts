@@ -119,7 +119,7 @@ describe("a service", () => {
     await heading('returned "user-1"; the original returns "user-2"');
   });
 
-  it.each(["RVN370", "RVN371"])("shows the refusal of its components too, such as %s", async (code) => {
+  it.each(["RVN370", "RVN371"])("refuses a durable service with %s", async (code) => {
     await open(`#example=${code}`);
     await heading("Service refused");
     await shows(page.locator(".diagnostics summary b"), code);

@@ -1,11 +1,11 @@
 /** Lets a command serve a folder with a protocol, with uses of `Ahead`, or with both. */
 import { withAbsoluteFiles } from "../../../plugin/diagnostics/index.ts";
-import { hasRoles } from "../../../plugin/internal.ts";
+import { hasRoles, protocolsBelow } from "../../../plugin/internal.ts";
 import { findAheadModules } from "../../../plugin/loader/findAheadModules.ts";
 import type { CheckedApplication } from "../../build/buildInPlace.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Context } from "../context.ts";
-import { existingFolder } from "../folder.ts";
+import { displayPath, existingFolder } from "../folder.ts";
 import type { Outcome } from "../outcome.ts";
 
 type ApplicationWork = (applications: readonly CheckedApplication[], context: Context) => Outcome | Promise<Outcome>;
@@ -23,8 +23,11 @@ export async function withApplications(
   const isUnused = applications.every(({ handlers, diagnostics }) => handlers.length + diagnostics.length === 0);
   if (isUnused && hasRoles(path)) return onProtocol();
   const own = await inPlace(applications, context);
-  if (!hasRoles(path)) return own;
-  return joinOutcomes(own, await onProtocol());
+  if (hasRoles(path)) return joinOutcomes(own, await onProtocol());
+  const others = protocolsBelow(path).map((other) => displayPath(other, context.io.cwd));
+  if (others.length === 0) return own;
+  const skipped = `Services and protocols were skipped. Repeat the command for each folder: ${others.join(", ")}.`;
+  return { ...own, text: `${own.text}\n${skipped}`.trimStart() };
 }
 
 export function joinOutcomes(own: Outcome, other: Outcome): Outcome {

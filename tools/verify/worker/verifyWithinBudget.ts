@@ -27,6 +27,8 @@ const SHARES = {
 const RECORDED_SHARES = { healthy: 0.8, faulty: 0.2 } as const;
 /** A smaller budget has no room for a long run. */
 const LONG_BUDGET = 5000;
+/** One long run may miss a limit by chance. A large limit therefore gets this many steps for each operation, which make about four runs. */
+const STEPS_PER_LONG_OPERATION = 24;
 
 /** Only handlers that are slow by design, such as those that hash passwords, reach this limit before the budget. */
 const MILLISECONDS = 90_000;
@@ -69,13 +71,14 @@ export function verifyWithinBudget(
       // The author's invariants may presuppose a run without faults, so run.ts decides for its own clients.
       if (faults && name === "declared" && system.simulation?.faults !== true) continue;
       const share = shareOf(name, faults);
+      const forLimits = name === "long" ? STEPS_PER_LONG_OPERATION * (system.simulation?.operations ?? 0) : 0;
       const options = {
         system,
         rewritten,
         faults,
         maxSteps: MAX_STEPS,
         seeds: Infinity,
-        budget: budget * share,
+        budget: Math.max(budget * share, Math.min(forLimits, budget)),
         milliseconds: MILLISECONDS * share,
         ...((fatal.length > 0 || isRecorded(name)) && { maxRunaways: 1 }),
       };

@@ -83,7 +83,7 @@ const PLANTED: Record<
         replacing(/if \(!isForgotten\)/, "if (true)"),
         replacing(
           /await directory\.open\(\);/,
-          "$& if (!directory.record) { await directory.format(0); directory.admit(); }",
+          "$& if (!directory.record) { await directory.format(0); directory.update({ admitted: true }); }",
         ),
       ].reduce((text, plant) => plant(text), bundle),
     symptom: /an old holder does not write after a new one/,

@@ -1,6 +1,6 @@
 /** `npm run build [-- folder]`: compiles the package into `dist`, or into the given folder. */
 import { join, resolve } from "node:path";
-import { root, run, TSC, tsx } from "./lib/commands.mjs";
+import { root, run, TSC } from "./lib/commands.mjs";
 
 const dist = resolve(process.argv[2] ?? join(root, "dist"));
 
@@ -12,7 +12,7 @@ process.exitCode = run([
   [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
   [TSC, ...UNREWRITTEN.split(" "), "--outDir", dist, "runtime/threads/importUrl.ts"],
   ["scripts/buildCommonJs.mjs", dist],
-  tsx("scripts/buildPlainRuntime.ts", dist),
+  ["scripts/buildPlainRuntime.ts", dist],
   ["plugin/bundle/build.mjs", dist],
   ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],
   ["plugin/editor/bundle.mjs", dist],

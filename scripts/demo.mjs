@@ -47,29 +47,45 @@ function createProject() {
 }
 
 async function demonstrate(session, seconds) {
-  await demonstrateCluster(session, seconds);
-  await demonstrateThreads(session, seconds);
+  console.log("1. A protocol as a cluster. A notary verifies a deed's signatures, and numbers it in its parcel.\n");
+  await session.show("plan notary --machines 2 --clients 4 --quick --write");
+  console.log();
+  // The wiki is shown later, but a core is idle now.
+  const [refusal, wiki] = await Promise.all([buildNotary(session), buildWiki(session)]);
+  await session.compile();
+  await demonstrateCluster(session, seconds, refusal);
+  await demonstrateThreads(session, seconds, wiki);
 }
 
-async function demonstrateThreads(session, seconds) {
+/** Returns the refusal of its wrong variant. */
+async function buildNotary(session) {
+  announce("build notary");
+  printVerdicts(await session.runSilently("build notary"));
+  return session.runSilently("check global-numbers", { exitCode: 1 });
+}
+
+/** Returns the output of the build. */
+async function buildWiki(session) {
+  const output = await session.runSilently("build wiki");
+  await session.runSilently("viz notary --out notary.html");
+  return output;
+}
+
+/** Prints the output of a build, without its progress, the indented details and the list of files. */
+function printVerdicts(output) {
+  for (const line of output.split("\n")) if (/^(?!wrote |\[\d+ s\] )\S/.test(line)) console.log(line);
+}
+
+async function demonstrateThreads(session, seconds, build) {
   console.log("\n2. A service on all cores. The class Wiki has @Service(), and compares revisions of its pages.\n");
-  await session.showVerdicts("build wiki");
-  await session.compile();
-  console.log("\nnew Wiki() and await service(Wiki) now take turns at comparing pages of 100 lines.");
+  announce("build wiki");
+  printVerdicts(build);
+  console.log("\nnew Wiki() and await service(Wiki) now take turns at comparing pages of 200 lines.");
   const [plain, threads] = await session.measure("measureThreads", "dist/wiki/wiki.js", seconds);
   console.log(`\n${renderComparison(plain, threads, availableParallelism(), WIKI)}`);
 }
 
-async function demonstrateCluster(session, seconds) {
-  console.log("1. A protocol as a cluster. A notary verifies a deed's signatures, and numbers it in its parcel.\n");
-  await session.show("plan notary --machines 2 --clients 4 --quick --write");
-  console.log();
-  // The refusal is shown later, but a core is idle now.
-  const drawAndRefuse = async () => {
-    await session.runSilently("viz notary --out notary.html");
-    return session.runSilently("check global-numbers", { exitCode: 1 });
-  };
-  const [, refusal] = await Promise.all([session.showVerdicts("build notary"), drawAndRefuse()]);
+async function demonstrateCluster(session, seconds, refusal) {
   console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
   announce("check global-numbers");
   console.log(refusal.replaceAll(/^\[\d+ s\] .*\n/gm, "").trimEnd());

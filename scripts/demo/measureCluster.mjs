@@ -28,7 +28,9 @@ async function takeTurn(running) {
 
 function total(windows) {
   const sum = (count) => windows.reduce((before, window) => before + count(window), 0);
-  const cpuOf = ({ processes }) => processes.reduce((before, { cpuMicroseconds }) => before + cpuMicroseconds, 0);
+  // A busy process has a longer window than the clients.
+  const cpuOf = (window) =>
+    window.seconds * window.processes.reduce((before, own) => before + own.cpuMicroseconds / own.seconds, 0);
   return {
     partitions: windows[0].protocolProcesses,
     commands: sum(({ commands }) => commands),

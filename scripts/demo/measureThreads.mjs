@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { service, stop } from "../../dist/runtime/entry/index.js";
 
-const [LINES, TURNS] = [100, 8];
+const [LINES, TURNS, WARM_UP_ROUNDS] = [200, 8, 500];
 /** One call is in flight for each page. With this many, the hash gives each thread about as many as the others. */
 const PAGES_PER_THREAD = 32;
 
@@ -21,8 +21,14 @@ const titles = Array.from({ length: PAGES_PER_THREAD * threads }, (_, page) => `
 async function savePages(wiki) {
   const lines = Array.from({ length: LINES }, (_, line) => `This is line ${line} of the page.`);
   const edited = lines.with(LINES / 2, "This line is new.");
-  for (const [base, text] of [lines, edited].entries())
+  for (const [base, text] of [lines, edited, ["short"]].entries())
     await Promise.all(titles.map((title) => wiki.save(title, text.join("\n"), base)));
+}
+
+/** V8 optimises Riven's code in each thread only after thousands of calls, for which long pages would take too long. */
+async function compareShortPages(wiki) {
+  for (let round = 0; round < WARM_UP_ROUNDS; round++)
+    await Promise.all(titles.map((title) => wiki.compare(title, 3, 3)));
 }
 
 /** Adds the calls, the time and the CPU time of one turn to a result. */
@@ -48,8 +54,8 @@ const versions = [new Wiki(), running];
 const results = [1, threads].map((partitions) => ({ partitions, commands: 0, seconds: 0, cpuSeconds: 0 }));
 for (const wiki of versions) {
   await savePages(wiki);
-  // V8 optimises the code of each thread separately, and needs the same cores for that.
-  await takeTurn(wiki, seconds / 2);
+  await compareShortPages(wiki);
+  await takeTurn(wiki, seconds / 4);
 }
 for (let turn = 0; turn < TURNS; turn++)
   for (const [index, wiki] of versions.entries()) await takeTurn(wiki, seconds / TURNS, results[index]);

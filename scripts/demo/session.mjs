@@ -28,13 +28,6 @@ export class Session {
     await this.#run(RIVEN, command, ["inherit", "inherit"]);
   }
 
-  /** Prints a build, without the indented details and the list of files. */
-  async showVerdicts(command) {
-    announce(command);
-    const output = await this.#run(RIVEN, command, ["pipe", "inherit"]);
-    for (const line of output.split("\n")) if (/^(?!wrote )\S/.test(line)) console.log(line);
-  }
-
   /** Runs a script of this folder, and returns its results for the original and for the rewritten version. */
   async measure(script, subject, seconds) {
     const program = join(root, `scripts/demo/${script}.mjs`);

@@ -104,7 +104,6 @@ async function measure(): Promise<ThreadsResult> {
     sizes,
     starts,
     loneCall: ofRivals((round, kind) => round[kind].wall),
-    loadedMegabytesPerWorker: ofRivals((round, kind) => (round[kind].megabytes - round.plain.megabytes) / WORKERS),
   };
 }
 

@@ -9,8 +9,6 @@ export interface ThreadsResult extends Machine {
   readonly starts: readonly StartRow[];
   /** The microseconds of one call at a time, with an empty input. */
   readonly loneCall: Rivals<number>;
-  /** The resident memory after the load, beyond that of the plain class's process, divided by the workers. */
-  readonly loadedMegabytesPerWorker: Rivals<number>;
 }
 
 export interface Rivals<T> {
@@ -46,7 +44,7 @@ const GOALS = { gain: 1.7, share: 0.95, aheadBelow: 100, caller: 0.15, lone: 0.9
 
 type Table = readonly (readonly string[])[];
 
-export function tablesOf({ sizes, starts, loneCall, loadedMegabytesPerWorker: loaded }: ThreadsResult): Table[] {
+export function tablesOf({ sizes, starts, loneCall }: ThreadsResult): Table[] {
   const throughput = sizes.map(({ microseconds, piscina, riven, share }) => [
     printTime(microseconds),
     piscina.gain.toFixed(2),
@@ -66,7 +64,6 @@ export function tablesOf({ sizes, starts, loneCall, loadedMegabytesPerWorker: lo
     [
       ["", "Piscina", "Riven"],
       ["A lone call", printTime(loneCall.piscina), printTime(loneCall.riven)],
-      ["Memory for each worker after the load", `${loaded.piscina.toFixed(0)} MB`, `${loaded.riven.toFixed(0)} MB`],
     ],
   ];
   return tables.filter((table) => table.length > 1);

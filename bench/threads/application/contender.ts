@@ -62,7 +62,7 @@ async function measure(call: Call, { bytes, inFlight, milliseconds }: Load): Pro
   };
   await Promise.all(Array.from({ length: inFlight }, keepCalling));
   const perCall = (clock: keyof typeof before): number => ((after?.[clock] ?? NaN) - before[clock]) / completed;
-  return { wall: perCall("wall"), main: perCall("main"), others: perCall("others"), megabytes: residentMegabytes() };
+  return { wall: perCall("wall"), main: perCall("main"), others: perCall("others") };
 }
 
 const [begun, resident] = [performance.now(), residentMegabytes()];

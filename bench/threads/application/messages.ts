@@ -25,6 +25,4 @@ export interface Window {
   /** The CPU time of the main thread, and that of all others. */
   readonly main: number;
   readonly others: number;
-  /** The resident memory of the process. */
-  readonly megabytes: number;
 }

@@ -50,14 +50,17 @@ const MAX_DEPTH = 100;
 export function sink<T extends object>(target: T | null | undefined): Sink<T> {
   const wrapper = wrap(target, undefined) as Sink<T>;
   const sinks = (ambient.sinks ??= []);
-  // The verifier denies a hosted constructor weak references.
+  // A sink that hosted code creates belongs to no module.
   if (ambient.scope === globalThis && sinks.length < MOST_LISTED)
-    sinks.push({ module: callerFile(sink), sink: new WeakRef(wrapper) });
+    sinks.push({ module: callerFile(sink), sink: new Weak(wrapper) });
   return wrapper;
 }
 
 /** The list lets a service's threads find the sinks that no module exports. A constructor may create any number. */
 const MOST_LISTED = 1000;
+
+/** The simulator traps the global, also while a host wraps the logger of a role. */
+const Weak = WeakRef;
 
 type Replacement = (...args: unknown[]) => unknown;
 

@@ -1,3 +1,4 @@
+import { sink } from "../../../../decorators/sink.ts";
 import { Logger } from "@nestjs/common";
 import { spawnSync } from "node:child_process";
 import { randomBytes, randomInt } from "node:crypto";
@@ -153,4 +154,11 @@ it("names the package that makes a call", () => {
   const simulate = (): number => withoutHostCalls(() => draw(Math));
   expect(() => refusingPackageDraws(simulate)).toThrow("the package @cron/parser,");
   expect(notingPackageDraws(simulate)).toEqual({ result: expect.any(Number) as number, hasDrawn: true });
+});
+
+it("lets a host wrap a logger as a sink", () => {
+  const lines: string[] = [];
+  const logger = withoutHostCalls(() => sink({ log: (line: string) => lines.push(line) }));
+  logger.log("ready");
+  expect(lines).toEqual(["ready"]);
 });

@@ -10,7 +10,7 @@ import { accessedName } from "./pointsTo/evaluate.ts";
 import type { AbstractObject, SideEffect } from "./pointsTo/heap.ts";
 import { readAfterSend } from "./readAfterSend.ts";
 import { lastingAmong, retainedAt } from "./retainedState.ts";
-import { resultTypeOf, type FunctionCode } from "./serviceClass.ts";
+import { resultTypeOf, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
 import { merge, mergeByName, PartSearch, withoutPrimitives, withParts } from "./stateParts.ts";
 
 /** Returns undefined if no copy holds state. */
@@ -40,6 +40,25 @@ export function findCopiedState(
   return Object.keys(state).length === 0 ? undefined : state;
 }
 
+/** Stands in for an analysis that has given up. */
+export function everyCopyAsState(service: ServiceClass, { ofConstructor, ofMethods }: ServiceParameters): CopiedState {
+  const calls: PartsByName = [[null, true]];
+  return {
+    results: [...service.methods.keys()].map((name) => [name, true]),
+    events: calls,
+    handles: [["constructor", ofConstructor] as const, ...ofMethods].flatMap(([member, parameters]) =>
+      parameters.flatMap(({ described }, index) => (described.handle ? [{ member, index, calls }] : [])),
+    ),
+  };
+}
+
+/** Tests whether the plain class could see a write of a package to the arguments of a call. */
+export function passesState(facts: ServiceFacts, call: ts.CallExpression): boolean {
+  const operands = call.arguments.map((node) => (ts.isSpreadElement(node) ? node.expression : node));
+  const read = readAfterSend(facts, call);
+  return operands.some((operand) => inOperand(facts, operand, read) !== undefined);
+}
+
 function inResult(facts: ServiceFacts, name: string, code: FunctionCode): StateParts | undefined {
   const type = resultTypeOf(facts.service, name);
   if (isScalar(type)) return undefined;
@@ -51,25 +70,33 @@ function inResult(facts: ServiceFacts, name: string, code: FunctionCode): StateP
 
 /** Describes the array of a send's arguments. The call may be indirect, as in `rooms.forEach(notify)`. */
 function inArguments(facts: ServiceFacts, { node }: SideEffect): StateParts | undefined {
-  const { open, methods } = facts.service;
-  const code = ts.findAncestor(node, ts.isFunctionLike);
-  // The caller of a helper may store again what that has removed.
-  const method = methods.values().find((own) => own === code);
   const written = ts.isCallExpression(node) ? node.arguments : [];
   const operands = [...(facts.pointsTo.heap.sent.get(node) ?? [])];
   const read = readAfterSend(facts, node);
-  const search = (retained: ReadonlySet<AbstractObject>): PartSearch => new PartSearch(facts, retained.union(read));
   return withParts(
     operands.map(([position, values]) => {
       const name = position === undefined ? null : String(position);
       const operand = position === undefined ? undefined : written[position];
-      const isWritten = operand !== undefined && values.isSubsetOf(new Set(facts.valuesOf(operand)));
-      if (!isWritten) return [name, search(lastingAmong(facts, [...values])).inObjects([...values])];
-      const retained = method ? retainedAt(facts, method, operand) : lastingAmong(facts, facts.valuesOf(operand));
-      const parts = search(retained).inExpression(operand);
-      return [name, parts && withoutPrimitives(parts, [open.checker.getTypeAtLocation(operand)], open.checker)];
+      if (operand !== undefined && values.isSubsetOf(new Set(facts.valuesOf(operand))))
+        return [name, inOperand(facts, operand, read)];
+      return [name, new PartSearch(facts, lastingAmong(facts, [...values]).union(read)).inObjects([...values])];
     }),
   );
+}
+
+/** @param read The objects that code may read after the call. */
+function inOperand(
+  facts: ServiceFacts,
+  operand: ts.Expression,
+  read: ReadonlySet<AbstractObject>,
+): StateParts | undefined {
+  const { open, methods } = facts.service;
+  const code = ts.findAncestor(operand.parent, ts.isFunctionLike);
+  // The caller of a helper may store again what that has removed.
+  const method = methods.values().find((own) => own === code);
+  const retained = method ? retainedAt(facts, method, operand) : lastingAmong(facts, facts.valuesOf(operand));
+  const parts = new PartSearch(facts, retained.union(read)).inExpression(operand);
+  return parts && withoutPrimitives(parts, [open.checker.getTypeAtLocation(operand)], open.checker);
 }
 
 /** Lists the events, or the methods of a handle, that a send may name. `null` stands for any. */

@@ -10,7 +10,7 @@ import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
-import { findCopiedState } from "./copiedState.ts";
+import { findCopiedState, everyCopyAsState } from "./copiedState.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
@@ -39,7 +39,8 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     ? ofProject
     : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
   const reason = hostedBecause ?? "it reaches too much code";
-  if (!facts.isComplete) return { kind: "ineligible", reason, errors: [] };
+  if (!facts.isComplete)
+    return { kind: "ineligible", reason, state: everyCopyAsState(service, parameters), errors: [] };
   const state = findCopiedState(facts, parameters);
   const catches = findUnreachableCatches(facts);
   // The abstract interpreter checks whatever this proof does not accept.

@@ -92,8 +92,9 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   const methods = new Map<string, FunctionCode>();
   for (const [name, { compilerNode }] of instanceMethods(role.node)) {
     if (!asked.has(name)) continue;
-    if (!isCode(compilerNode) || compilerNode.parameters.some(({ dotDotDotToken }) => dotDotDotToken !== undefined))
-      return `\`${name}\` has no fixed list of parameters`;
+    if (!isCode(compilerNode)) return `\`${name}\` has no body`;
+    if (compilerNode.parameters.some(({ dotDotDotToken }) => dotDotDotToken !== undefined))
+      hostedBecause ??= `\`${name}\` has no fixed list of parameters`;
     methods.set(name, compilerNode);
   }
   if (methods.size === 0) return hostedBecause ?? "it has no `@Ask` method";
@@ -110,8 +111,7 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   const foreignBase = lineage.foreignBase?.compilerNode;
   const isWhole = options.has("ahead") && options.size === 1;
   // Nothing restricts its uses of `this`, so it may have listeners of its own.
-  if (isWhole && foreignBase !== undefined)
-    return hostedBecause ?? "it has `ahead`, and a base class outside the project";
+  if (isWhole && foreignBase !== undefined) hostedBecause ??= "it has `ahead`, and a base class outside the project";
   const imported = importedBy(node.getSourceFile(), open.checker);
   return {
     open,

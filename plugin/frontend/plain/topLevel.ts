@@ -10,6 +10,7 @@ import { valueExports } from "../syntax/declarationOf.ts";
 import { callOf, unwrapped } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { passesState } from "./copiedState.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
 import { PROTOTYPE, reachableFrom, type SideEffect, type AbstractObject } from "./pointsTo/heap.ts";
@@ -264,7 +265,10 @@ export class TopLevels {
     if (located !== undefined) this.sinks.push({ ...located, ...(located.beside && { site: { module, index } }) });
   }
 
-  /** Treats an exported object of a package as a sink, if the service only calls its methods with data and drops the results. */
+  /**
+   * Treats an exported object of a package as a sink, if the service only calls its methods with data and drops the results.
+   * A write to that data would be lost, so the service must have no further use for it.
+   */
   #forward({ declaration, name, mentions }: Variable): boolean {
     const { checker, root } = this.facts.service.open;
     const value = exportOf(declaration, checker);
@@ -275,7 +279,7 @@ export class TopLevels {
       const isData = call.arguments.every(
         (operand) => this.signatures.copying(checker.getTypeAtLocation(operand)).blocker === undefined,
       );
-      return isData ? [{ call, method: parent.name.text }] : [];
+      return isData && !passesState(this.facts, call) ? [{ call, method: parent.name.text }] : [];
     });
     if (value === undefined || calls.length < mentions.length) return false;
     for (const { call } of calls) this.forwarded.add(call);

@@ -616,6 +616,10 @@ export const COPIES: Cases = {
 const COUNTER = "const counter = (count = 0) => () => ++count; const next = counter();";
 const FIRST = "let first = 0; export function startAt(n: number): void { first = n; }";
 
+const LOGGER = 'import { pino } from "pino"; export const log = pino();';
+const logging = (statements: string): string =>
+  `${LISTS} @Ask() add(id: string): void { const list = [id]; this.lists.set(id, list); ${statements} }`;
+
 export const MODULES: Cases = {
   "a variable": { expected: "RVN108", module: "let issued = 0;", members: storing("++issued") },
   "a static field": {
@@ -690,8 +694,28 @@ export const MODULES: Cases = {
   },
   "a logger whose result is used": {
     expected: "RVN315",
-    module: 'import { pino } from "pino"; export const log = pino();',
+    module: LOGGER,
     members: storing('Number(log.isLevelEnabled("info"))'),
+  },
+  "a package's object that receives an entry": {
+    expected: "RVN315",
+    module: LOGGER,
+    members: logging("log.info({ list });"),
+  },
+  "a package's object that receives what the method then reads": {
+    expected: "RVN315",
+    module: LOGGER,
+    members: logging("const row = { id }; log.info(row); list.push(row.id);"),
+  },
+  "a package's object that receives only new data": {
+    expected: "id",
+    module: LOGGER,
+    members: logging("log.info({ id, list: [...list] }, list[0]);"),
+  },
+  "a sink that receives an entry": {
+    expected: "id",
+    module: LOGGER.replace("pino()", "sink(pino())"),
+    members: logging("log.info({ list });"),
   },
   "a setter that the application calls": {
     expected: "id, error RVN108",

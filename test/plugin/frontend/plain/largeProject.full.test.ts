@@ -25,3 +25,11 @@ it("advises `isolated` for a service that reaches too much code, and accepts it 
   });
   expect([verdicts.get("bare.ts"), verdicts.get("promised.ts")].map(summarise)).toEqual(["RVN315", "id"]);
 });
+
+it("takes every copy for state if the service's own module is too large", () => {
+  const members = `@Ask() put(id: string, notify: (sizes: number[]) => void): number[] { notify([run(1)]); return [run(2)]; }`;
+  expect(proveAll({ "own.ts": sourceOf({ module: ENGINE, members }) }).get("own.ts")).toMatchObject({
+    kind: "ineligible",
+    state: { results: [["put", true]], events: [[null, true]], handles: [{ member: "put", index: 1 }] },
+  });
+});

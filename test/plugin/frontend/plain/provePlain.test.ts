@@ -27,6 +27,11 @@ const DESCRIBED = {
       @Ask() entry(id: string) { return this.tags.get(id); }
       @Ask() copy(id: string) { return { ...this.tags.get(id) }; }`,
   }),
+  "rest.ts": sourceOf({
+    members: `private lists = new Map<string, string[]>();
+      @Ask() put(id: string, ...items: string[]): string[] { const list = [...items]; this.lists.set(id, list); return list; }
+      @Ask() copy(id: string): string[] { return [...(this.lists.get(id) ?? [])]; }`,
+  }),
   "results.ts": sourceOf({
     module: "export class Denied { constructor(readonly wait: number) {} }",
     members: `private carts = new Map<string, { items: string[] }>();
@@ -247,6 +252,10 @@ describe("the description of a service", () => {
     expect(resultsOf("values.ts")).toMatchObject({ entry: true, copy: [["tags", true]] });
     expect(classes.map(({ name }) => name)).toEqual(["Money", "Overdrawn"]);
     expect(ports).toEqual(["store"]);
+  });
+
+  it("finds the state in the results of a service that cannot run plain", () => {
+    expect(verdicts.get("rest.ts")).toMatchObject({ kind: "ineligible", state: { results: [["put", true]] } });
   });
 
   it("marks a result as state only if it stays there", () => {

@@ -34,6 +34,14 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       before: [BUILD],
       command: tsx("bench/game/main.ts"),
     },
+    public: {
+      about:
+        "four packages from npm as services, beside their plain classes and a pool; takes json, yjs, pokemon or orders, " +
+        "and --quick, --project <folder>, --prepare",
+      before: [BUILD],
+      command: tsx("bench/public/main.ts"),
+      takesNames: true,
+    },
     "in-place": {
       about: "samples/bft with Ahead, beside its plain code and a Piscina pool that keeps the order",
       before: [BUILD],

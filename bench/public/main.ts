@@ -3,7 +3,7 @@
  * hand, and as services. Each contender is a process, and they take turns. A full run writes bench/results/public.json.
  *
  * `--project <folder>` keeps the project there, and `--prepare` only brings it up to date. In that folder,
- * `node dist/application/contender.js NAME riven 20` runs one contender for twenty seconds.
+ * `node dist/application/contender.js NAME riven` runs one contender.
  * To profile the threads of Riven too, put `--cpu-prof` in NODE_OPTIONS, because they do not inherit `execArgv`.
  */
 import type { ChildProcess } from "node:child_process";
@@ -17,15 +17,19 @@ import { compareTranscripts, type Transcripts } from "./compare.ts";
 import { Project } from "./project.ts";
 import { renderSummaries, summarize, type Round, type Summary } from "./summary.ts";
 
-const SUBJECTS = ["json", "yjs", "pokemon", "orders"];
-const TURN: Request = { milliseconds: 1000 };
+/**
+ * The calls of each key in a turn, which lasts about half a second. The cost of a call depends on its place in the
+ * script, so the contenders of a round make the same calls.
+ */
+const TURNS: Readonly<Record<string, number>> = { json: 50, yjs: 750, pokemon: 50, orders: 4000 };
+const SUBJECTS = Object.keys(TURNS);
 
 const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: { project: { type: "string" }, prepare: { type: "boolean" }, quick: { type: "boolean" } },
 });
-const WARM_UP_ROUNDS = options.quick ? 2 : 10;
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? (options.quick ? 3 : 21));
+const WARM_UP_ROUNDS = options.quick ? 2 : 40;
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? (options.quick ? 3 : 41));
 
 type Contenders = Readonly<Record<Kind, ChildProcess>>;
 
@@ -49,11 +53,11 @@ async function check(subject: string, contenders: Contenders): Promise<void> {
 }
 
 /** Each round begins with another contender. */
-async function playRound(contenders: Contenders, number: number): Promise<Round> {
+async function playRound(contenders: Contenders, calls: number, number: number): Promise<Round> {
   const first = number % KINDS.length;
   const windows: Partial<Record<Kind, Window>> = {};
   for (const kind of [...KINDS.slice(first), ...KINDS.slice(0, first)])
-    windows[kind] = await ask<Window>(contenders[kind], TURN);
+    windows[kind] = await ask<Window>(contenders[kind], { calls });
   return windows as Round;
 }
 
@@ -65,7 +69,8 @@ async function measure(subject: string): Promise<Summary> {
   };
   await check(subject, contenders);
   const rounds: Round[] = [];
-  while (rounds.length < WARM_UP_ROUNDS + ROUNDS) rounds.push(await playRound(contenders, rounds.length));
+  while (rounds.length < WARM_UP_ROUNDS + ROUNDS)
+    rounds.push(await playRound(contenders, TURNS[subject] ?? 0, rounds.length));
   for (const child of Object.values(contenders)) {
     child.disconnect();
     await once(child, "exit");

@@ -21,9 +21,9 @@ export class Caller {
   }
 
   /** Continues where the last run has stopped, and resolves when no call is in flight. */
-  async run(target: Target, goesOn: () => boolean, onReply?: (reply: unknown) => void): Promise<void> {
+  async run(target: Target, calls: number, onReply?: (reply: unknown) => void): Promise<void> {
     const inFlight: unknown[] = [];
-    while (goesOn()) {
+    for (const end = this.calls + calls; this.calls < end;) {
       const { method, args, isAwaited } = this.steps[this.calls++ % this.steps.length] as Step;
       inFlight.push(target.call(method, args));
       const limit = isAwaited === true ? 1 : IN_FLIGHT_PER_KEY;

@@ -1,6 +1,6 @@
 /**
- * `node contender.js SUBJECT KIND [SECONDS]` is the process of one contender. It answers the benchmark's requests. If
- * it is started alone, as for a profile, it prints a window each second instead.
+ * `node contender.js SUBJECT KIND [CALLS [WINDOWS]]` is the process of one contender. It answers the benchmark's requests. If
+ * it is started alone, as for a profile, it prints windows of that many calls of each key instead.
  */
 import { Caller } from "./caller.ts";
 import { KINDS, type Request, type Transcript, type Window } from "./messages.ts";
@@ -27,11 +27,7 @@ async function check(): Promise<Record<string, Transcript>> {
   transcripts = kept;
   await Promise.all(
     callers.map((caller) =>
-      caller.run(
-        target,
-        () => caller.calls < caller.steps.length,
-        (reply) => kept.get(caller.key)?.replies.push(print(reply)),
-      ),
+      caller.run(target, caller.steps.length, (reply) => kept.get(caller.key)?.replies.push(print(reply))),
     ),
   );
   transcripts = undefined;
@@ -49,24 +45,23 @@ function readCounters(): Window & { readonly calls: number } {
 }
 
 /** The window lasts until the last reply. Otherwise, work whose replies wait in a batch would not count. */
-async function measure(milliseconds: number): Promise<Window> {
+async function measure(calls: number): Promise<Window> {
   const before = readCounters();
-  const end = performance.now() + milliseconds;
-  await Promise.all(callers.map((caller) => caller.run(target, () => performance.now() < end)));
+  await Promise.all(callers.map((caller) => caller.run(target, calls)));
   const after = readCounters();
   const perCall = (clock: keyof Window): number => (after[clock] - before[clock]) / (after.calls - before.calls);
   return { wall: perCall("wall"), main: perCall("main"), process: perCall("process") };
 }
 
-const [subject = "", name, seconds = "20"] = process.argv.slice(2);
+const [subject = "", name, calls = "1000", windows = "20"] = process.argv.slice(2);
 const kind = KINDS.find((known) => known === name);
-if (kind === undefined) throw new Error(`Usage: contender.js SUBJECT ${KINDS.join("|")} [SECONDS]`);
+if (kind === undefined) throw new Error(`Usage: contender.js SUBJECT ${KINDS.join("|")} [CALLS [WINDOWS]]`);
 const callers = readScripts(subject).map((script) => new Caller(script, listener));
 const target = await open(subject, kind, listener);
 
 if (process.send === undefined) {
-  for (let second = 0; second < Number(seconds); second++) {
-    const { wall, main, process: all } = await measure(1000);
+  for (let window = 0; window < Number(windows); window++) {
+    const { wall, main, process: all } = await measure(Number(calls));
     console.log(`µs for each call: ${wall.toFixed(2)}, CPU of main ${main.toFixed(2)}, of process ${all.toFixed(2)}`);
   }
   await target.stop();
@@ -75,7 +70,7 @@ if (process.send === undefined) {
 }
 process.on("disconnect", () => process.exit());
 process.on("message", (request: Request) => {
-  const work = request === "check" ? check() : measure(request.milliseconds);
+  const work = request === "check" ? check() : measure(request.calls);
   void work.then((answer) => process.send?.(answer));
 });
 process.send("ready");

@@ -8,8 +8,8 @@ export const WORKERS = 2;
 export const KEYS = 16;
 export const IN_FLIGHT_PER_KEY = 4;
 
-/** Asks for a transcript of each key's script, or for a window of calls. */
-export type Request = "check" | { readonly milliseconds: number };
+/** Asks for a transcript of each key's script, or for the time of some calls of each key. */
+export type Request = "check" | { readonly calls: number };
 
 /** What a key has produced, as JSON. The lists are separate, because a direct call emits before it can be awaited. */
 export interface Transcript {

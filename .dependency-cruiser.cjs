@@ -102,7 +102,7 @@ const layers = {
     "threads",
   ],
   "runtime/host": ["scope", "interfaces"],
-  "runtime/parts": ["timers", "async", "membrane", "coordination", "durable", "callbacks", "plain"],
+  "runtime/parts": ["timers", "async", "membrane", "coordination", "durable", "callbacks"],
   "runtime/parts/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/parts/durable": ["storage", "durability"],
   "runtime/tcp": ["cluster", "transport", "process", "relay"],

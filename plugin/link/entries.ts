@@ -36,13 +36,11 @@ export interface WorkerEntry {
 }
 
 export function printWorkerEntry({ roles, rewritten, build, plain }: WorkerEntry): string {
-  const runner = `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};`;
   if (plain !== undefined)
-    return `${runner}
-    import { linkPlain } from ${quote(ownModule("runtime/parts/plain/plainPart"))};
+    return `import { runPlain } from ${quote(ownModule("runtime/threads/plain/runPlain"))};
     import built from ${quote(plain.module)};
-    await runWorker(linkPlain(built.plain[${quote(plain.name)}]));`;
-  return `${runner}
+    await runPlain(built.plain[${quote(plain.name)}]);`;
+  return `import { runWorker } from ${quote(ownModule("runtime/threads/runWorker"))};
     ${printModules(roles)}
     ${printRewritten(rewritten)}
     ${printParts(build ?? manifestBeside(rewritten))}

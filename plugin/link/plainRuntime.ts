@@ -12,7 +12,7 @@ const FILE = "runtime/threads/plainRuntime.mjs";
 export const PLAIN_RUNTIME = {
   file: join(ownModule("index"), "..", FILE),
   /** The modules whose exports it has. */
-  modules: ["runtime/threads/runWorker", "runtime/parts/plain/plainPart", "decorators/index"].map(ownModule),
+  modules: ["runtime/threads/plain/runPlain", "decorators/index"].map(ownModule),
 };
 
 /** Adds the file to a build of the package. */

@@ -8,7 +8,6 @@ import type { AnyFunction } from "./callQueue.ts";
 import { HandlerHistory } from "./handlerHistory.ts";
 import { countMisses } from "./inPlace.ts";
 import { CallPrediction } from "./prediction.ts";
-import type { Message } from "../wire/message.ts";
 
 type Predictors = { readonly [method: string]: AnyFunction };
 
@@ -24,8 +23,8 @@ interface PreparedCall {
   readonly size: number;
 }
 
-export class ServiceLookahead implements Lookahead {
-  readonly #host: LookaheadHost;
+export class ServiceLookahead<Delivery> implements Lookahead<Delivery> {
+  readonly #host: LookaheadHost<Delivery>;
   readonly #predictors: ReadonlyMap<string | undefined, AnyFunction>;
   readonly #mostCalls: number;
   /** The oldest calls, whose predictors have run. */
@@ -35,18 +34,18 @@ export class ServiceLookahead implements Lookahead {
   readonly #history = new HandlerHistory();
   #misses = 0;
   /** The later calls, oldest last, and those that have arrived since. Neither list is ever shifted. */
-  #next: Message[] = [];
-  #arrived: Message[] = [];
+  #next: Delivery[] = [];
+  #arrived: Delivery[] = [];
 
   /** @param methods Those whose predictors the compiler has prepared. */
-  constructor(written: WrittenPredictors, methods: readonly string[], host: LookaheadHost) {
+  constructor(written: WrittenPredictors, methods: readonly string[], host: LookaheadHost<Delivery>) {
     const predictors = Object.entries(configured(written, host));
     this.#host = host;
     this.#predictors = new Map(predictors.filter(([method]) => methods.includes(method)));
     this.#mostCalls = CALLS_PER_THREAD * (host.threads ?? availableCores());
   }
 
-  push(delivery: Message): void {
+  push(delivery: Delivery): void {
     this.#arrived.push(delivery);
   }
 
@@ -77,7 +76,7 @@ export class ServiceLookahead implements Lookahead {
     this.#arrived = [];
   }
 
-  #predict(delivery: Message): CallPrediction | undefined {
+  #predict(delivery: Delivery): CallPrediction | undefined {
     const host = this.#host;
     const predictor = this.#predictors.get(host.methodOf(delivery));
     const args = predictor && host.argumentsOf(delivery);
@@ -90,7 +89,7 @@ export class ServiceLookahead implements Lookahead {
   }
 }
 
-function configured(written: WrittenPredictors, { configuration, log }: LookaheadHost): Predictors {
+function configured(written: WrittenPredictors, { configuration, log }: LookaheadHost<never>): Predictors {
   try {
     return typeof written === "function" ? written(...configuration) : written;
   } catch (error) {

@@ -4,7 +4,7 @@
  */
 import type { DeployedNode } from "../wire/address.ts";
 import type { Attachment } from "../wire/codec/attachments.ts";
-import { ByteBlock, bytesOf, encodedOf, type Encoded } from "../wire/codec/block.ts";
+import { ByteBlock, bytesOf, copyBytes, encodedOf, type Encoded } from "../wire/codec/block.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import { requireStack } from "../wire/requireStack.ts";
@@ -41,9 +41,6 @@ const FIRST_BLOCK_BYTES = 1024;
 const BLOCK_BYTES = 64 * 1024;
 const NO_BLOCK = new ByteBlock(new Uint8Array(0));
 const FRAME_HEADER_BYTES = LENGTH_BYTES + BATCH_HEADER_BYTES;
-
-/** Above this length, a native copy is faster than a loop. */
-const SHORT_COPY = 192;
 
 export class BatchWriter {
   readonly #numbering: Numbering;
@@ -269,26 +266,4 @@ export class BatchWriter {
 function waitUntil(expires: number): number {
   if (expires === Infinity) return LONGEST_WAIT;
   return Math.min(Math.max(0, Math.ceil(expires - performance.now())), LONGEST_WAIT);
-}
-
-/** Returns the position after the copy. */
-function copyBytes({ block, start, end }: Encoded, target: ByteBlock, position: number): number {
-  const size = end - start;
-  const from = block.view;
-  const to = target.view;
-  if (size > SHORT_COPY) target.bytes.set(block.bytes.subarray(start, end), position);
-  else if (size < 8) for (let i = 0; i < size; i++) to.setUint8(position + i, from.getUint8(start + i));
-  else {
-    // The last eight bytes overlap those before them.
-    for (let i = 0; i < size - 8; i += 8) copyEight(from, start + i, to, position + i);
-    copyEight(from, end - 8, to, position + size - 8);
-  }
-  return position + size;
-}
-
-/** Every double but NaN keeps its bits. */
-function copyEight(from: DataView, start: number, to: DataView, position: number): void {
-  const value = from.getFloat64(start, true);
-  if (Number.isNaN(value)) to.setBigInt64(position, from.getBigInt64(start));
-  else to.setFloat64(position, value, true);
 }

@@ -28,6 +28,7 @@ import { PendingCall, type Completion } from "./pendingCall.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
 import { targetOf } from "../system/targets.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
+import { TRACED_CALLS } from "./rejectAtCaller.ts";
 import { NotSent } from "./notSent.ts";
 
 /** The runtime of a client, and what its owner knows about the servers. */
@@ -63,11 +64,6 @@ interface Callee {
 }
 
 const DEADLINE_MILLISECONDS = 10_000;
-/**
- * A client records the stack of this many calls, which covers a test. Doing so for every call would slow a service
- * down, so a later rejection names only the functions that await it.
- */
-const TRACED_CALLS = 1000;
 
 export class ApplicationClient<C> implements Client<C> {
   readonly role: string;

@@ -3,29 +3,41 @@
  * own only once a periodic review finds it still pending.
  */
 import { LONGEST_TIMEOUT } from "../system/lifetime.ts";
-import type { CallTable } from "./callTable.ts";
-import type { PendingCall } from "./pendingCall.ts";
+
+export interface TimedCall {
+  /** In milliseconds. */
+  readonly deadline: number;
+  /** The deadline, as a reading of `performance.now()`. */
+  readonly due: number;
+  /** Ends the call at its deadline. Most calls are answered before they get one. */
+  timer: NodeJS.Timeout | undefined;
+}
+
+interface PendingCalls<Call> {
+  readonly size: number;
+  list(): Call[];
+}
 
 const REVIEW_MILLISECONDS = 100;
 
-export class Deadlines {
-  readonly #calls: CallTable<PendingCall>;
-  readonly #expire: (call: PendingCall) => void;
+export class Deadlines<Call extends TimedCall> {
+  readonly #calls: PendingCalls<Call>;
+  readonly #expire: (call: Call) => void;
   #review: NodeJS.Timeout | undefined;
 
-  constructor(calls: CallTable<PendingCall>, expire: (call: PendingCall) => void) {
+  constructor(calls: PendingCalls<Call>, expire: (call: Call) => void) {
     this.#calls = calls;
     this.#expire = expire;
   }
 
-  add(call: PendingCall): void {
+  add(call: Call): void {
     if (call.deadline === Infinity) return;
     if (call.deadline <= REVIEW_MILLISECONDS) this.#setTimer(call, call.deadline);
     else this.#review ??= setTimeout(this.#setTimers, REVIEW_MILLISECONDS);
   }
 
   /** @param call Has left the table. */
-  delete(call: PendingCall): void {
+  delete(call: Call): void {
     if (call.timer !== undefined) clearTimeout(call.timer);
     if (this.#calls.size > 0 || this.#review === undefined) return;
     // The review would keep the process alive.
@@ -42,7 +54,7 @@ export class Deadlines {
       this.#setTimer(call, Math.max(0, Math.ceil(call.due - now)));
   };
 
-  #setTimer(call: PendingCall, milliseconds: number): void {
+  #setTimer(call: Call, milliseconds: number): void {
     const rest = milliseconds - LONGEST_TIMEOUT;
     const ring = (): void => (rest > 0 ? this.#setTimer(call, rest) : this.#expire(call));
     call.timer = setTimeout(ring, Math.min(milliseconds, LONGEST_TIMEOUT));

@@ -6,13 +6,14 @@
  *     await client.call(Leader, "leader", "propose", ballot, { answers: ["decided"], by: "id" }); // `decided` arrives
  */
 import type { Span } from "@opentelemetry/api";
-import { remoteFrames } from "../system/errors.ts";
 import type { Outcome } from "../system/replies.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import type { DeployedNode } from "../wire/address.ts";
 import { encodedOf } from "../wire/codec/block.ts";
 import { ExtendedMessage } from "../wire/message.ts";
 import type { Routed } from "./clientOutbox.ts";
+import type { TimedCall } from "./deadlines.ts";
+import { rejectAtCaller, type CallSite } from "./rejectAtCaller.ts";
 import type { Spans } from "./clientRuntime.ts";
 
 /** The event that resolves a call: the credit for its message, the reply of an `@Ask` handler, or another message. */
@@ -22,7 +23,7 @@ export type Completion = "credit" | "reply" | "answer";
  * A call or a send that has not settled. It is also the message that the transport carries, so the client needs no
  * table to find the call when the message receives credit.
  */
-export class PendingCall extends ExtendedMessage {
+export class PendingCall extends ExtendedMessage implements TimedCall {
   route: DeployedHandler;
   /** True while the transport holds the message back. */
   awaitsCredit = false;
@@ -31,10 +32,8 @@ export class PendingCall extends ExtendedMessage {
   /** True if the message is sent again at an interval, so that the call can outlast a restart. */
   repeats = false;
   /** Holds the stack of the caller, if the client has recorded it. */
-  site: { readonly stack?: string } | undefined;
-  /** Ends the call at its deadline. Most calls are answered before they get one. */
+  site: CallSite | undefined;
   timer: NodeJS.Timeout | undefined;
-  /** The deadline, as a reading of `performance.now()`. */
   readonly due: number;
   #traced: { readonly span: Span; readonly spans: Spans } | undefined;
   /** Most calls have no signal, no repetition and no awaited answer, and so nothing to release. */
@@ -51,8 +50,8 @@ export class PendingCall extends ExtendedMessage {
     { destination, handler, block, start, end }: Routed,
     readonly completion: Completion,
     readonly deadline: number,
-    private readonly resolve: (value: unknown) => void,
-    private readonly reject: (error: unknown) => void,
+    readonly resolve: (value: unknown) => void,
+    readonly reject: (error: unknown) => void,
   ) {
     super(destination, handler.name, from, block, start, end);
     this.route = handler;
@@ -86,23 +85,8 @@ export class PendingCall extends ExtendedMessage {
     if (this.#releases !== undefined) for (const release of this.#releases) release();
     if ("error" in outcome) {
       this.#traced?.spans.markFailed(this.#traced.span);
-      this.#rejectAtCaller(outcome.error);
+      rejectAtCaller(outcome.error, this.site, this);
     } else this.resolve(outcome.value);
     this.#traced?.span.end();
-  }
-
-  /** Replaces the frames of an error, which are those of the transport, by the handler's, if known, and the caller's. */
-  #rejectAtCaller(error: unknown): void {
-    const rethrow = (): never => {
-      if (!(error instanceof Error)) throw error;
-      const recorded = this.site?.stack;
-      if (recorded === undefined) Error.captureStackTrace(error);
-      else error.stack = recorded.replace(/.*/, () => String(error));
-      const frames = remoteFrames.get(error);
-      if (frames !== undefined) error.stack = String(error.stack).replace(/(?=\n +at )|$/, () => frames);
-      throw error;
-    };
-    // Within a reaction, V8 follows `resolve` to the call's promise, and adds a frame for each function that awaits it.
-    Promise.resolve().then(rethrow).then(this.resolve, this.reject);
   }
 }

@@ -12,6 +12,8 @@ import * as client from "../tcp/process/connect.ts";
 import * as server from "./server.ts";
 import * as causes from "../threads/causeTable.ts";
 import * as clusterService from "../threads/clusterService.ts";
+import * as hostedService from "../threads/hostedService.ts";
+import * as plainService from "../threads/plain/startPlain.ts";
 import * as service from "../threads/service.ts";
 import * as threads from "../threads/startThreads.ts";
 import { DEFERRED } from "./deferred.ts";
@@ -26,6 +28,8 @@ CALLER_PARTS.barriers.module = barriers;
 CALLER_PARTS.ports.module = ports;
 CALLER_PARTS.spans.module = spans;
 CALLER_PARTS.storage.module = storage;
+service.SERVICE_KINDS.hosted.module = hostedService;
+service.SERVICE_KINDS.plain.module = plainService;
 threads.CAUSES.module = causes;
 
 export * from "./index.ts";

@@ -16,7 +16,6 @@ import type { ContinuationScheduler, Thenable, TimerChange, TimerClock } from ".
 import { NATIVE_PROMISE, printableError, isStackOverflow } from "./thrownErrors.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
 import type { EntryPoint, StepOutcome } from "./interfaces/step.ts";
-import type { NativeScheduler } from "./interfaces/servicePart.ts";
 import type { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import type { Failure, Problems } from "./problems.ts";
 import type { HostScope } from "./scope/hostScope.ts";
@@ -26,7 +25,7 @@ import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import { isPromise } from "../system/componentObject.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
-import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
+import { CHANGED_BUILT_IN, protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
 import type { Watchdog } from "./hostOptions.ts";
 import type { HostCounters } from "./counters.ts";
 import type { Outbox } from "./outbox.ts";
@@ -46,7 +45,6 @@ export interface ActivationParts {
   readonly outbox: Outbox;
   readonly scope: HostScope;
   readonly continuations: ContinuationScheduler | undefined;
-  readonly native: NativeScheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly oneShots: NamedTimers | undefined;
   readonly durability: ActivationLog | undefined;
@@ -67,8 +65,6 @@ const STRAY_WRITE =
   "Only an activation may change durable state. A function that a package calls from its own timer or promise runs " +
   "outside one, so start that timer in the role's code. Load that code with the riven command, riven/transformer, " +
   "riven/unplugin, or node --import riven/register.";
-
-const CHANGED_BUILT_IN = "The handler changed a built-in object, perhaps through a key such as `constructor`.";
 
 export class Activations {
   /** The result of the latest handler, which for the client of a test is the id of a completed operation. */
@@ -298,14 +294,13 @@ export class Activations {
         if (from !== undefined) this.#parts.continuations.follow(result);
         return undefined;
       }
-      if (isPromise(result)) return this.#followNative(entry.name, request, result as Thenable);
+      if (isPromise(result)) throw new TypeError(NATIVE_PROMISE);
       if (request === undefined) return result;
       // No rollback would withdraw the reply.
       const compares = isServer && !this.#canUndo();
       if (compares && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
       outbox.reply(request, { value: result });
-      const { native, continuations } = this.#parts;
-      this.#hasComparedBuiltIns = compares && native?.hasMicrotasks !== true && continuations?.isUsed !== true;
+      this.#hasComparedBuiltIns = compares && this.#parts.continuations?.isUsed !== true;
     } catch (error) {
       // Replicas and replays overflow at different depths. An input may cause that, so it never stops the instance.
       if (this.#canUndo() && isStackOverflow(error)) throw error;
@@ -322,16 +317,6 @@ export class Activations {
     if (guard === undefined) continuations.drain();
     else guard(() => continuations.drain());
     continuations.conclude();
-  }
-
-  #followNative(name: string, request: Request | undefined, result: Thenable): unknown {
-    const { native } = this.#parts;
-    if (native === undefined) throw new TypeError(NATIVE_PROMISE);
-    native.follow(name, result, (outcome) => {
-      if (request !== undefined) this.#answer(request, outcome);
-      else if ("error" in outcome) this.#reject(name, outcome.error, undefined);
-    });
-    return undefined;
   }
 
   #completeLater(result: Thenable): void {

@@ -14,6 +14,8 @@ import { ambient } from "../../decorators/ambient.ts";
 import { compileComparison } from "../state/constants/comparison.ts";
 import { threadOwner } from "../state/owner.ts";
 
+export const CHANGED_BUILT_IN = "The handler changed a built-in object, perhaps through a key such as `constructor`.";
+
 const ROOTS: readonly object[] = [Object, Object.prototype, Function, Function.prototype];
 
 /** Where `__proto__` leads from the other values of a message, while it is no ordinary key. */

@@ -8,8 +8,7 @@
  *
  * A driver may group activations with `turns`. Any other call is a turn of its own.
  */
-import type { AwaitedEvent, ContinuationScheduler } from "./interfaces/asyncPart.ts";
-import type { NativeScheduler } from "./interfaces/servicePart.ts";
+import type { AwaitedEvent } from "./interfaces/asyncPart.ts";
 import type { Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { EntryPoint } from "./interfaces/step.ts";
 import { InstanceEvent } from "./interfaces/instanceEvent.ts";
@@ -115,7 +114,7 @@ export class ComponentHost extends HostAssembly {
     if (front && onward && from) return this.#computeAhead(front, onward, message, from);
     const resumption = message.ask === undefined ? undefined : resumptionOf(message.handler);
     if (resumption?.kind === "reply")
-      return this.#resume(message.handler, () => this.#scheduler?.receiveReply(resumption.handler, message));
+      return this.#resume(message.handler, () => this.continuations?.receiveReply(resumption.handler, message));
     const stranger = `it comes from ${printLogical(message.from)}, which is not part of this system`;
     const reason = from === undefined ? stranger : (refusal ?? `${printInstance(instance)} does not handle it`);
     if (message.handler !== WATERMARK_PASSED)
@@ -172,12 +171,7 @@ export class ComponentHost extends HostAssembly {
   argumentsOf(message: Message): readonly unknown[] {
     const { handler, from } = message;
     const list = takingPayload((...values) => values, this.routes.role.handlers.get(handler)?.parameters);
-    const values = list.call(this.view, this.decoderOf(handler)(message), this.references.find(from)) as unknown[];
-    return this.service?.argumentsOf(handler, values) ?? values;
-  }
-
-  get #scheduler(): ContinuationScheduler | NativeScheduler | undefined {
-    return this.continuations ?? this.service?.native;
+    return list.call(this.view, this.decoderOf(handler)(message), this.references.find(from)) as unknown[];
   }
 
   /** See {@link Scheduler.awaited}. */
@@ -187,12 +181,12 @@ export class ComponentHost extends HostAssembly {
 
   /** See {@link Scheduler.hasUnfinishedWork}. */
   get hasUnfinishedWork(): boolean {
-    return this.#scheduler?.hasUnfinishedWork() === true;
+    return this.continuations?.hasUnfinishedWork() === true;
   }
 
   /** See {@link ContinuationScheduler.timeouts}. */
   get timeouts(): Iterable<object> {
-    return this.#scheduler?.timeouts() ?? [];
+    return this.continuations?.timeouts() ?? [];
   }
 
   /** The start or recovery handlers, which must be fired in this order before any other activation. */

@@ -11,7 +11,7 @@
  * | `by: "id"` | ownership check | stops a partition that touches the entry of another |
  * | a write to a field that all partitions read | coordination | runs that handler on all of them, in a *round* |
  * | `borrows: ["transfer"]` | coordination | runs `transfer` on the coordinator, on copies of entries (a *loan*) |
- * | `this.emit(…)`, or a plain service | service adapter | passes events and the calls of handles to the application |
+ * | `this.emit(…)`, or a handle | service adapter | passes events and the calls of handles to the application |
  * | `ahead`, for a `pure` call | *front* | computes the call early; the role then finds it *precomputed* |
  */
 import { withBinding, type NodeBinding } from "../../decorators/binding.ts";
@@ -21,7 +21,6 @@ import type { ContinuationScheduler } from "./interfaces/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "./interfaces/coordinationPart.ts";
 import type { ActivationLog } from "./interfaces/durablePart.ts";
 import type { ServiceAdapter } from "./interfaces/servicePart.ts";
-import type { Cause } from "../wire/cause.ts";
 import { missingPart, requirePart } from "./interfaces/parts.ts";
 import { HostScope } from "./scope/hostScope.ts";
 import { APPLICATION_PORT } from "../system/applicationPort.ts";
@@ -186,7 +185,7 @@ export abstract class HostAssembly {
     scope.callPure = (this.front ?? this.precomputed ?? options).callPure;
     const continuations = this.#createScheduler();
     this.continuations = continuations;
-    const scheduler = () => continuations ?? this.service?.native ?? this.#refuseScheduling();
+    const scheduler = () => continuations ?? this.#refuseScheduling();
     this.outbox = new Outbox(deployment, instance, routes, scope, scheduler);
     this.references = new References(deployment, instance.node, this.outbox);
     const mayCallBack = deployment.isOnThread === true || deployment.roles.has(APPLICATION_PORT);
@@ -228,7 +227,6 @@ export abstract class HostAssembly {
       outbox: this.outbox,
       scope,
       continuations,
-      native: this.service?.native,
       ownership: this.ownership,
       oneShots: this.oneShots,
       durability: this.durability,
@@ -275,22 +273,18 @@ export abstract class HostAssembly {
   }
 
   #adaptService(): ServiceAdapter | undefined {
-    const { deployment, instance, parts, open } = this.options;
+    const { deployment, instance, parts } = this.options;
     return parts.service?.({
       deployment,
       instance,
       outbox: this.outbox,
-      references: this.references,
-      open,
-      cause: () => this.scope.cause,
-      activate: (work, cause) => (this.outbox.isOpen ? work() : this.#activate(work, cause)),
+      activate: (work) => (this.outbox.isOpen ? work() : this.#activate(work)),
       report: (error) => this.problems.reportFailure({ handler: CONTINUATION.name, error, isAnswered: false }, false),
-      crash: (error) => this.problems.reportStop(error),
     });
   }
 
   /** An exception belongs to the code that has sent, which may catch it. */
-  #activate<T>(work: () => T, cause: Cause | undefined): T | undefined {
+  #activate<T>(work: () => T): T | undefined {
     let outcome = { value: undefined } as { readonly value: T | undefined } | { readonly error: unknown };
     const event = new InstanceEvent(CONTINUATION, () => {
       try {
@@ -299,7 +293,6 @@ export abstract class HostAssembly {
         outcome = { error };
       }
     });
-    event.cause = cause;
     this.run(event);
     if ("error" in outcome) throw outcome.error;
     return outcome.value;
@@ -402,7 +395,6 @@ export abstract class HostAssembly {
       selfId: id,
       peers: (target) => this.references.peers(target),
       port: (name, deadline = isLocalService ? Infinity : DEFAULT_DEADLINE) =>
-        this.service?.port?.(name, deadline) ??
         requirePart(parts, "async", this.instance).bindPort(deployment, this.outbox, name, deadline),
     };
     const run = (): object => {

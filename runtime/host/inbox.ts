@@ -1,7 +1,6 @@
 import type { Lookahead } from "./interfaces/lookahead.ts";
-import type { NativeScheduler } from "./interfaces/servicePart.ts";
 import { MessageList, takeMessages, type Arrival } from "../wire/arrival.ts";
-import { afterMicrotasks, inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
+import { inEmptyContext, nextTurn } from "../wire/asyncContext.ts";
 import type { Message } from "../wire/message.ts";
 import { turnsByCpuTime, UNLIMITED_TURN, type TurnCheck, type TurnLimit } from "./turnLimit.ts";
 
@@ -31,9 +30,7 @@ export class Inbox {
   /** The number of queued messages. */
   depth = 0;
   /** Holds the oldest message until its pure calls are computed. It must be set before any message arrives. */
-  lookahead: Lookahead | undefined;
-  /** Says when a message has left microtasks, which must run before the next message, as after a direct call. */
-  native: Pick<NativeScheduler, "hasMicrotasks"> | undefined;
+  lookahead: Lookahead<Message> | undefined;
   readonly #recipient: Recipient;
   readonly #limit: TurnLimit;
   /** The batches that are being handled, the index of the next, and the number of messages that they had and have. */
@@ -100,25 +97,12 @@ export class Inbox {
     const left = this.depth - this.#waitingSize;
     this.#check = left > 1 ? this.#limit(this.#currentSize, left) : UNLIMITED_TURN;
     this.#untilCheck = this.#check.interval;
-    this.#continueTurn();
-  };
-
-  readonly #continueTurn = (): void => {
-    const { native } = this;
-    let hasPaused: boolean;
     this.#isRunning = true;
     try {
-      hasPaused = this.#isOpen && this.#work();
+      this.#work();
     } finally {
-      this.#isRunning = native?.hasMicrotasks === true;
+      this.#isRunning = false;
     }
-    if (native?.hasMicrotasks !== true) return this.#endTurn();
-    native.hasMicrotasks = false;
-    afterMicrotasks(hasPaused ? this.#continueTurn : this.#endTurn);
-  };
-
-  readonly #endTurn = (): void => {
-    this.#isRunning = false;
     this.#recipient.endTurn();
     const hasArrivals = this.#current.length + this.#waiting.length > 0;
     // Otherwise the lookahead wakes the inbox.
@@ -133,12 +117,8 @@ export class Inbox {
     this.#waitingSize = 0;
   }
 
-  /**
-   * Handles messages until none is left, the turn is over, or the next must wait.
-   *
-   * @returns true if the next waits only for microtasks.
-   */
-  #work(): boolean {
+  /** Handles messages until none is left, the turn is over, or the next must wait. */
+  #work(): void {
     for (let arrival = this.#current[this.#next]; arrival !== undefined; arrival = this.#current[this.#next]) {
       if (this.#recipient.postpones(arrival)) {
         this.#skip(arrival);
@@ -149,11 +129,9 @@ export class Inbox {
         this.#next++;
         arrival.finish();
       }
-      const mustStop = !continues || this.native?.hasMicrotasks === true;
-      if (mustStop && this.#next < this.#current.length) return continues;
+      if (!continues && this.#next < this.#current.length) return;
     }
     this.#current = [];
-    return false;
   }
 
   /** A postponed message computes its pure calls itself, when it is handled at last. */
@@ -167,7 +145,7 @@ export class Inbox {
     }
   }
 
-  /** Stops when output has left, or microtasks must run. Returns false if the turn must end. */
+  /** Stops when output has left. Returns false if the turn must end. */
   #handleSome(arrival: Arrival, check: TurnCheck): boolean {
     const { lookahead } = this;
     while (arrival.size > 0) {
@@ -181,7 +159,7 @@ export class Inbox {
       if (message === undefined) return true;
       lookahead?.shift();
       if (!this.#isOpen || this.#isOver(check, taken)) return false;
-      if (hasSent || this.native?.hasMicrotasks === true) return true;
+      if (hasSent) return true;
     }
     return true;
   }
@@ -195,7 +173,7 @@ export class Inbox {
 }
 
 /** A lookahead needs the messages long before they are handled. */
-function showTo(lookahead: Lookahead, arrival: Arrival): Arrival {
+function showTo(lookahead: Lookahead<Message>, arrival: Arrival): Arrival {
   const messages = takeMessages(arrival);
   for (const message of messages) lookahead.push(message);
   return new MessageList(messages, () => arrival.finish(), arrival.caller);

@@ -115,7 +115,7 @@ export class NodeRuntime implements Backlog {
    */
   constructor(options: NodeRuntimeOptions) {
     this.#options = options;
-    this.#maySuspend = (options.parts.async ?? options.parts.service) !== undefined;
+    this.#maySuspend = options.parts.async !== undefined;
     const roles = [...options.deployment.roles.values()];
     this.#externalRoles = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
     const clients = options.instances.filter(({ role }) => this.#externalRoles.has(role));
@@ -135,7 +135,6 @@ export class NodeRuntime implements Backlog {
     this.#coordination = this.#coordinate();
     this.fences = this.#coordination?.fences;
     const { deployment, threads, log } = options;
-    this.#inbox.native = this.hosts[0]?.service?.native;
     this.#inbox.lookahead = openLookahead(deployment, this.hosts, { threads, log, wake: () => this.wake() });
   }
 
@@ -231,9 +230,7 @@ export class NodeRuntime implements Backlog {
       const mayBeAnswered = destination !== undefined && this.transport.isDisconnected?.(destination) !== true;
       return ringsInTime || mayBeAnswered;
     };
-    const awaits = (host: ComponentHost): boolean =>
-      host.service?.native?.hasOpenRequests ?? [...host.awaited].some(isNear);
-    return this.open.count() > 0 || this.hosts.some(awaits);
+    return this.open.count() > 0 || this.hosts.some((host) => [...host.awaited].some(isNear));
   }
 
   /** Waits, for a limited time, until no request is open and no message is queued. */

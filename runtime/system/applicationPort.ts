@@ -28,7 +28,7 @@ export interface ObjectUse {
   /** Numbers the result of a sink's call, for further calls. It is negative, because a thread chooses it. */
   readonly result?: number;
   /** Numbers a call of a handle's `void` method. An `ask` with that number waits for the end of that call. */
-  readonly call?: number;
+  readonly call?: number | undefined;
 }
 
 /** The number of a handle or a result, and how often a thread had received it before it let go. */

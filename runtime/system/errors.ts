@@ -107,7 +107,7 @@ function isOfAuthor(frame: string): boolean {
 
 /** Returns the lines of an error's stack that are the author's, in the form of {@link remoteFrames}. */
 export function framesOf(error: unknown): string {
-  const { stack } = Object(error) as { readonly stack?: unknown };
+  const stack = readProperty(error, "stack");
   const frames = typeof stack === "string" ? (stack.match(/\n +at .*/g) ?? []) : [];
   return frames.filter(isOfAuthor).join("").slice(0, LONGEST_TEXT);
 }
@@ -209,13 +209,7 @@ const LONGEST_TEXT = 10_000;
 
 /** Reads the name, the message and the codes of an error, which may be inherited or computed. It never throws. */
 export function describeError(error: unknown): { readonly name: string; readonly message: string } {
-  const read = (key: string, unreadable?: string): unknown => {
-    try {
-      return Reflect.get(Object(error) as object, key);
-    } catch {
-      return unreadable;
-    }
-  };
+  const read = (key: string, unreadable?: string): unknown => readProperty(error, key, unreadable);
   const [name, message] = [read("name"), read("message", "The message of this error cannot be read.")];
   const textOf = (text: unknown, otherwise: string): string =>
     (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
@@ -229,4 +223,12 @@ export function describeError(error: unknown): { readonly name: string; readonly
     message: textOf(message, Object(error) === error ? "" : String(error)),
     ...Object.fromEntries(codes),
   };
+}
+
+function readProperty(error: unknown, key: string, unreadable?: string): unknown {
+  try {
+    return Reflect.get(Object(error) as object, key);
+  } catch {
+    return unreadable;
+  }
 }

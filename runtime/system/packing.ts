@@ -22,6 +22,7 @@ import {
   kindOf,
   MAX_NESTING,
 } from "../wire/codec/plainData.ts";
+import { MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import { describeError } from "./errors.ts";
 
 /** A value as a part of a payload. */
@@ -150,17 +151,29 @@ export class Packing {
 
   #isNeededWithin(object: object, visited: Visited, depth: number): boolean {
     if (!visited.add(object) || depth > MAX_NESTING) return true;
-    const prototype = Reflect.getPrototypeOf(object);
-    const isNeededFor = (part: unknown): boolean => isObject(part) && this.#isNeededWithin(part, visited, depth + 1);
-    if (prototype === Array.prototype) return (object as unknown[]).some(isNeededFor);
-    if (prototype !== Object.prototype) {
-      if (ArrayBuffer.isView(object)) return false;
-      if (object instanceof Error || this.#indexes.has(prototype)) return true;
-      if (object instanceof Map && object.keys().some(isNeededFor)) return true;
-      if (object instanceof Map || object instanceof Set) return object.values().some(isNeededFor);
+    if (ArrayBuffer.isView(object)) return false;
+    // Reading the prototype would call V8's runtime.
+    const { constructor } = object;
+    if (constructor === Array) return this.#isNeededAmong(object as unknown[], visited, depth);
+    if (constructor !== Object) {
+      if (object instanceof Error || this.#indexes.has(Reflect.getPrototypeOf(object))) return true;
+      if (object instanceof Map && this.#isNeededAmong([...object.keys()], visited, depth)) return true;
+      if (object instanceof Map || object instanceof Set)
+        return this.#isNeededAmong([...object.values()], visited, depth);
     }
-    for (const name in object) if (isNeededFor(object[name as keyof object])) return true;
+    for (const name in object) {
+      const part: unknown = object[name as keyof object];
+      if (isObject(part) && this.#isNeededWithin(part, visited, depth + 1)) return true;
+    }
     return false;
+  }
+
+  /** The codec refuses a sparse array that is too long to walk. */
+  #isNeededAmong(parts: readonly unknown[], visited: Visited, depth: number): boolean {
+    return (
+      parts.length <= MAX_PAYLOAD_BYTES &&
+      parts.some((part) => isObject(part) && this.#isNeededWithin(part, visited, depth + 1))
+    );
   }
 }
 

@@ -30,6 +30,9 @@ export class OutcomeUnknown extends Error {
   override readonly name = "OutcomeUnknown";
 }
 
+/** The part of a handler's description that encodes and decodes its replies. */
+export type ReplyFormat = Omit<DeployedAsk, "reply" | "deadline" | "findProblem">;
+
 /** How a handler ended. `frames` are the lines of the error's stack, if the asker may see them. */
 export type Outcome = { readonly value: unknown } | { readonly error: unknown; readonly frames?: string };
 
@@ -79,7 +82,7 @@ export function requestIn(forward: unknown, { roles }: Deployment, { handlers }:
  * declared type.
  */
 export function readReply(
-  { message, codec, errors, packing }: DeployedAsk,
+  { message, codec, errors, packing }: ReplyFormat,
   from: LogicalAddress,
   payload: Encoded,
   findProblem?: DeployedAsk["findProblem"],
@@ -118,10 +121,7 @@ export function replyTo(
   outcome: Outcome,
   attaches = false,
 ): Message | undefined {
-  const { block, start, end } =
-    "error" in outcome
-      ? encodedOf(encodeRejection(ask, outcome.error, outcome.frames))
-      : encodeValue(ask, outcome, attaches);
+  const { block, start, end } = encodeReply(ask, outcome, attaches);
   const destination = address && asker.instances[address.component]?.[address.partition];
   if (destination === undefined) return undefined;
   const reply = new ExtendedMessage(destination, ask.reply, from, block, start, end);
@@ -129,7 +129,14 @@ export function replyTo(
   return reply;
 }
 
-function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | undefined): Uint8Array {
+/** The result is valid until the next write. It throws as {@link replyTo} does. */
+export function encodeReply(format: ReplyFormat, outcome: Outcome, attaches: boolean): Encoded {
+  return "error" in outcome
+    ? encodedOf(encodeRejection(format, outcome.error, outcome.frames))
+    : encodeValue(format, outcome, attaches);
+}
+
+function encodeRejection(ask: ReplyFormat, error: unknown, frames: string | undefined): Uint8Array {
   const whole = error instanceof Error ? packWhole(error, ask) : undefined;
   return encodePayload({
     ...(whole ? { whole } : rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask)),
@@ -138,7 +145,7 @@ function encodeRejection(ask: DeployedAsk, error: unknown, frames: string | unde
 }
 
 /** Returns undefined if the error is too large, or one of its getters throws. Its plain data is then sent as elsewhere. */
-function packWhole(error: Error, { packing }: DeployedAsk): Uint8Array | undefined {
+function packWhole(error: Error, { packing }: ReplyFormat): Uint8Array | undefined {
   try {
     const whole = packing?.pack(error);
     return whole !== undefined && whole.length <= MAX_PAYLOAD_BYTES / 2 ? whole : undefined;
@@ -147,7 +154,7 @@ function packWhole(error: Error, { packing }: DeployedAsk): Uint8Array | undefin
   }
 }
 
-function encodeValue(ask: DeployedAsk, outcome: { readonly value: unknown }, attaches: boolean): Encoded {
+function encodeValue(ask: ReplyFormat, outcome: { readonly value: unknown }, attaches: boolean): Encoded {
   const { codec, rules, threadRules, packing } = ask;
   const packs = packing !== undefined && !ask.isMerged && packing.isNeededFor(outcome.value);
   try {

@@ -9,7 +9,8 @@ import { loadBuiltServices } from "./builtServices.ts";
 import type { ApplicationClient } from "../client/client.ts";
 import { createHandle, type RunningService } from "../client/serviceHandle.ts";
 import type { ClusterOptions } from "./serviceOptions.ts";
-import { APPLICATION, nameOfService, asRewrite, methodsOf } from "./serviceMethods.ts";
+import { APPLICATION, asRewrite, callsOf } from "./serviceClient.ts";
+import { methodsOf, nameOfService } from "./serviceMethods.ts";
 
 export async function connectToService<R extends object>(
   role: NodeClass,
@@ -27,5 +28,5 @@ export async function connectToService<R extends object>(
     onStopped(Promise.race([client.settled(), patience]).then(() => client.close()));
     return stopped;
   };
-  return createHandle<R>(methodsOf(role, client, undefined), { stop, stopped });
+  return createHandle<R>(methodsOf(role, callsOf(role, client, undefined)), { stop, stopped });
 }

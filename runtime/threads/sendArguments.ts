@@ -3,9 +3,8 @@
  *
  *     await tables.sit("t1", socket);         // the socket stays here, and its number is sent
  *     await tabs.charge("ada", new Money(5)); // the instance is packed with its class
- *     await game.lobby();                     // each partition gets the call, and the first replies
  */
-import type { PartsByName, PlainMethod, PlainParameter, PlainService } from "../../decorators/plainService.ts";
+import type { PartsByName, PlainParameter } from "../../decorators/plainService.ts";
 import type { Definitions } from "../../decorators/schema.ts";
 import { NotSent } from "../client/notSent.ts";
 import { createValidator } from "../schema/findMismatch.ts";
@@ -13,17 +12,13 @@ import { printMismatch } from "../schema/printMismatch.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
 import type { Packing } from "../system/packing.ts";
-import { evaluateKey, leadingOf, spansKeys } from "../system/plainSystem.ts";
-import { partitionOf } from "../wire/routing/partitionOf.ts";
 import type { ApplicationObjects } from "./applicationObjects.ts";
-
-export type ServiceCall = (...values: readonly unknown[]) => Promise<unknown>;
+import type { ServiceCall } from "./serviceMethods.ts";
 
 export interface ArgumentContext {
   readonly objects: ApplicationObjects;
   readonly packing: Packing;
   readonly definitions: Definitions;
-  readonly partitions: number;
   /** Says which state the calls of the handle at an index may carry. */
   readonly callsOf: (index: number) => PartsByName | undefined;
 }
@@ -65,11 +60,11 @@ export function sendingHandles(
   name: string,
   parameters: readonly PlainParameter[],
   context: ArgumentContext,
-  send: (converted: readonly unknown[], given: readonly unknown[]) => Promise<unknown>,
+  send: ServiceCall,
   messages = 1,
 ): ServiceCall {
   const convert = converterOf(parameters, context, messages);
-  if (convert === undefined) return (...values) => send(values, values);
+  if (convert === undefined) return send;
   return async (...given) => {
     let values: readonly unknown[];
     try {
@@ -78,49 +73,11 @@ export function sendingHandles(
       throw new NotSent(`${name} was not sent: ${describeError(cause).message.replace(/\.$/, "")}.`, { cause });
     }
     try {
-      return await send(values, given);
+      return await send(...values);
     } catch (error) {
       const lent = values.filter((_, index) => parameters[index]?.handle !== undefined);
       if (error instanceof NotSent) context.objects.release(lent.map((number) => [number as number, messages]));
       throw error;
     }
   };
-}
-
-/** @param withoutDeadline The same as `call`, without a deadline. A partition that skipped its part would keep the first waiting. */
-export function plainCall(
-  service: PlainService,
-  name: string,
-  context: ArgumentContext,
-  call: ServiceCall,
-  withoutDeadline: ServiceCall,
-): ServiceCall {
-  const method = service.methods[name] as PlainMethod;
-  const { parameters, route } = method;
-  const leading = leadingOf(service, method);
-  const keys = spansKeys(method) ? keyOfEach(context.partitions) : undefined;
-  const send = (values: readonly unknown[], given: readonly unknown[]): Promise<unknown> => {
-    if (leading.length === 0) return call(...values);
-    const time = process.uptime();
-    if (leading.length === 1) return call(time, ...values);
-    if (route.kind === "key") {
-      const named = Object.fromEntries(parameters.map((parameter, index) => [parameter.name, given[index]]));
-      return call(evaluateKey(route.key, named), time, ...values);
-    }
-    const [first, ...others] = keys ?? [];
-    const reply = call(first, time, ...values);
-    // The events of a thread arrive before its reply. These fail only for a reason that fails the first too.
-    const ends = Promise.allSettled(others.map((key) => withoutDeadline(key, time, ...values)));
-    return reply.then((value) => ends.then(() => value));
-  };
-  return sendingHandles(name, parameters, context, send, keys?.length);
-}
-
-/** Finds a key of each partition. */
-function keyOfEach(partitions: number): readonly string[] {
-  return Array.from({ length: partitions }, (_, partition) => {
-    let key = 0;
-    while (partitionOf(String(key), partitions) !== partition) key++;
-    return String(key);
-  });
 }

@@ -1,18 +1,23 @@
 /** Starts a class that has `@Service` on worker threads. */
-import { callRecorder } from "../../decorators/callRecorder.ts";
 import { describeDurable } from "../../decorators/markers.ts";
-import { MAIN } from "../system/defaultRouting.ts";
-import { requireCurrent } from "../system/requireCurrent.ts";
-import type { NodeClass, RewrittenSystem } from "../system/system.ts";
+import { createHandle, type RunningService } from "../client/serviceHandle.ts";
 import { CALLER_PARTS } from "../embedded/callerParts.ts";
 import { standardLog } from "../embedded/logStream.ts";
+import { OnDemand } from "../embedded/onDemand.ts";
+import { requireCurrent } from "../system/requireCurrent.ts";
+import type { NodeClass } from "../system/system.ts";
 import { loadBuiltServices } from "./builtServices.ts";
-import { createHandle, type RunningService } from "../client/serviceHandle.ts";
-import { countThreads, embedOnThreads } from "./startThreads.ts";
-import { prepareProgram } from "./workerProgram.ts";
+import { nameOfService } from "./serviceMethods.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
-import { APPLICATION, nameOfService, methodsOf } from "./serviceMethods.ts";
-import { describeService, rewriteOf } from "./serviceSystem.ts";
+import type { ServiceStart, StartedService } from "./serviceStart.ts";
+import { countThreads } from "./startWorkers.ts";
+import { prepareProgram } from "./workerProgram.ts";
+
+/** An application imports only the code for its kind of service. */
+export const SERVICE_KINDS = {
+  hosted: new OnDemand(() => import("./hostedService.ts")),
+  plain: new OnDemand(() => import("./plain/startPlain.ts")),
+};
 
 const WITHOUT_SOURCES = "run riven build --check before tsc, and give service the option checkSources: false";
 
@@ -20,28 +25,24 @@ export async function startService<R extends object>(
   role: NodeClass,
   options: ThreadOptions,
 ): Promise<RunningService<R>> {
-  const { data, ports, log = standardLog() } = options;
+  const { data, log = standardLog() } = options;
   const name = nameOfService(role);
   const threads = countThreads(options.threads);
   if (data === undefined && describeDurable(role).length > 0) throw needsDirectory(name);
   const program = await prepareProgram([role], "service", log);
   try {
     const built = await loadBuiltServices(role, program.services);
-    const isHosted = built.plain?.[name] === undefined;
-    if (data === undefined && isHosted && built.hasJournals === true) throw needsDirectory(name);
+    const plain = built.plain?.[name];
+    if (data === undefined && plain === undefined && built.hasJournals === true) throw needsDirectory(name);
     if (options.checkSources !== false) requireCurrent(built.sources, role, WITHOUT_SOURCES);
-    const rewritten = rewriteOf(role, built);
-    const isPartitioned = rewritten.routing.roles[name]?.components[MAIN]?.partitioned === true;
-    const partitions = isPartitioned ? ((await storedPartitions(name, data)) ?? threads) : 1;
-    const given = { ...options, log, partitions };
-    const { system, application, emitter, adapt } = describeService(role, built, rewritten, given);
-    const settings = { program: program.module, threads, mayExitWhenIdle: true, application };
-    const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
-    log(describeLayout(name, rewritten, partitions, threads), "info");
-    const methods = methodsOf(role, embedded.connect(APPLICATION), Infinity, adapt);
-    if (isHosted) callRecorder()?.recordService(methods, name, options.args ?? []);
-    const lifetime = { stop: () => embedded.stop({ drain: true }), stopped: embedded.stopped };
-    return createHandle<R>(methods, lifetime, emitter);
+    const partitions = (await storedPartitions(name, data)) ?? threads;
+    const start: ServiceStart = { ...options, role, name, log, threads, partitions, program: program.module };
+    const started =
+      plain === undefined
+        ? await (await SERVICE_KINDS.hosted.load()).startHosted(start, built)
+        : await (await SERVICE_KINDS.plain.load()).startPlain(start, plain);
+    log(describeLayout(start, started), "info");
+    return createHandle<R>(started.methods, started.lifetime, started.emitter);
   } finally {
     program.release();
   }
@@ -59,11 +60,9 @@ async function storedPartitions(name: string, data: string | undefined): Promise
 }
 
 /** For example `Visits runs as 4 partitions on 4 threads, by page.` */
-function describeLayout(name: string, { routing }: RewrittenSystem, partitions: number, threads: number): string {
-  const routes = Object.values(routing.roles[name]?.handlers ?? {});
-  const keys = new Set(routes.flatMap(({ by }) => by?.replaceAll(/\bm\./g, "") ?? []));
+function describeLayout({ name, threads }: ServiceStart, { partitions, keys }: StartedService): string {
+  if (keys === undefined) return `${name} runs whole on one thread.`;
   const count = (number: number, noun: string): string => `${String(number)} ${noun}${number === 1 ? "" : "s"}`;
   const layout = `${count(partitions, "partition")} on ${count(Math.min(threads, partitions), "thread")}`;
-  if (routing.roles[name]?.components[MAIN]?.partitioned !== true) return `${name} runs whole on one thread.`;
-  return `${name} runs as ${layout}${keys.size === 0 ? "" : `, by ${[...keys].join(" and ")}`}.`;
+  return `${name} runs as ${layout}${keys.length === 0 ? "" : `, by ${[...new Set(keys)].join(" and ")}`}.`;
 }

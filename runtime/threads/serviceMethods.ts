@@ -1,16 +1,13 @@
-/** Presents a class that has `@Service` as a system with one node and one client, wherever it runs. */
+/** Reads the name and the methods of a class that has `@Service`. */
 import { EventEmitter } from "node:events";
 import { describeHandlers, describeRole } from "../../decorators/markers.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
-import { SERVICE_CLIENT } from "../../decorators/conventions.ts";
 import { NotSent } from "../client/notSent.ts";
-import type { Client } from "../client/clientTypes.ts";
-import type { NodeClass, RewrittenSystem } from "../system/system.ts";
-import { passiveDriver } from "../system/passiveDrivers.ts";
-import type { ServiceCall } from "./sendArguments.ts";
-import type { BuiltServices } from "../embedded/attachBuild.ts";
+import type { NodeClass } from "../system/system.ts";
 
-export const APPLICATION = passiveDriver(SERVICE_CLIENT, []);
+export type ServiceCall = (...values: readonly unknown[]) => Promise<unknown>;
+
+export type Methods = { readonly [method: string]: ServiceCall };
 
 export function nameOfService(role: NodeClass): string {
   const description = describeRole(role);
@@ -19,29 +16,13 @@ export function nameOfService(role: NodeClass): string {
   throw new TypeError(`${role.name} is not a service. ${help}`);
 }
 
-/** This thread constructs no partition, so each class can stand for its own components. A cluster compares the types itself. */
-export function asRewrite(built: BuiltServices): RewrittenSystem {
-  const components = (built.roles as readonly NodeClass[]).map(
-    (role) => [nameOfService(role), { main: role }] as const,
-  );
-  return { ...built, components: Object.fromEntries(components), sources: undefined };
+/** Returns the milliseconds that the `@Ask` of a method sets. */
+export function declaredDeadline(role: NodeClass, method: string): number | undefined {
+  const trigger = describeHandlers(role).get(method);
+  return trigger?.kind === "message" && trigger.isDeadlineSet === true ? trigger.deadline : undefined;
 }
 
-type Methods = { readonly [method: string]: ServiceCall };
-
-/**
- * @param deadline That of the methods whose `@Ask` sets none.
- * @param adapt Gets the call of a method, and the same call with that deadline.
- */
-export function methodsOf(
-  role: NodeClass,
-  client: Client<object>,
-  deadline: number | undefined,
-  adapt: (name: string, call: ServiceCall, withDefault: ServiceCall) => ServiceCall = (_, call) => call,
-): Methods {
-  const [node = ""] = client.nodes(role);
-  const withOwnDeadline = client.at(role, node) as Methods;
-  const withDefault = client.at(role, node, { deadline }) as Methods;
+export function methodsOf(role: NodeClass, callOf: (method: string) => ServiceCall | undefined): Methods {
   const triggers = describeHandlers(role);
   const names = ancestorsOf(role).flatMap(({ owner, prototype }) =>
     owner === EventEmitter ? [] : Object.getOwnPropertyNames(prototype),
@@ -49,13 +30,10 @@ export function methodsOf(
   const methods = names
     .filter((name) => name !== "then" && !(name in Object.prototype))
     .map((name) => {
-      const trigger = triggers.get(name);
       // Types cannot see decorators, so they offer every public method.
       const refuse = (): Promise<never> =>
         Promise.reject(new NotSent(`${name} was not sent: put @Ask() on that method of ${role.name}.`));
-      const [own, usual] = [withOwnDeadline[name], withDefault[name]];
-      if (trigger?.kind !== "message" || own === undefined || usual === undefined) return [name, refuse] as const;
-      return [name, adapt(name, trigger.isDeadlineSet === true ? own : usual, usual)] as const;
+      return [name, (triggers.get(name)?.kind === "message" ? callOf(name) : undefined) ?? refuse] as const;
     });
   return Object.fromEntries(methods);
 }

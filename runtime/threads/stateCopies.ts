@@ -8,8 +8,7 @@ import type { CopiedState, PartsByName, StateParts } from "../../decorators/plai
 import { NotSent } from "../client/notSent.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { ByteWatch } from "./byteWatch.ts";
-
-type Call = (...values: readonly unknown[]) => Promise<unknown>;
+import type { ServiceCall } from "./serviceMethods.ts";
 
 /** To search a list of at most this length again costs less than to remember it. */
 const SHORT_LIST = 8;
@@ -32,7 +31,7 @@ export class StateCopies {
   }
 
   /** Wraps a method, unless the service hands out no state. */
-  guard(method: string, call: Call): Call {
+  guard(method: string, call: ServiceCall): ServiceCall {
     if (this.#state === undefined) return call;
     const parts = this.#state.results?.find(([name]) => name === method)?.[1];
     const protect = parts && ((result: unknown) => (this.#freezeParts(result, parts, method), result));

@@ -4,8 +4,9 @@ import type { TurnLimit } from "../host/turnLimit.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { Message } from "../wire/message.ts";
 import type { Backlog, Transport, TransportCounters, Receive } from "../wire/transport.ts";
-import { LIMIT_BYTES, RECHECK_MILLISECONDS } from "./backlogs.ts";
+import { RECHECK_MILLISECONDS } from "./backlogs.ts";
 import { ThreadLinks, type ThreadLinksOptions } from "./threadLinks.ts";
+import { beginTurn } from "./turnLength.ts";
 import { type Arrival, MessageList } from "../wire/arrival.ts";
 
 export interface ThreadTransportOptions extends Omit<ThreadLinksOptions, "onBatch"> {
@@ -20,15 +21,6 @@ interface Charge {
   /** The number of deliveries that the thread had received, including those of this batch. */
   readonly deliveries: number;
 }
-
-/**
- * The output of a turn leaves at its end, and wakes its receiver. A turn therefore lasts long enough to share that cost,
- * but takes only a small part of the queue, so that the receiver works meanwhile. The reply of a slow handler waits for
- * no other. These are wall times, because CPU time would be that of all threads.
- */
-const SHORTEST_TURN_MILLISECONDS = 1;
-const LONGEST_TURN_MILLISECONDS = 5;
-const PART_OF_QUEUE = 1 / 4;
 
 export class ThreadTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
@@ -50,16 +42,7 @@ export class ThreadTransport implements Transport {
     });
   }
 
-  readonly turnLimit: TurnLimit = () => {
-    const begun = performance.now();
-    let handled = 0;
-    const isOver = (depth: number): boolean => {
-      const hasItsPart = ++handled >= depth * PART_OF_QUEUE;
-      const limit = hasItsPart ? SHORTEST_TURN_MILLISECONDS : LONGEST_TURN_MILLISECONDS;
-      return performance.now() - begun >= limit || this.#links.unflushedBytes > LIMIT_BYTES;
-    };
-    return { interval: 1, isOver };
-  };
+  readonly turnLimit: TurnLimit = () => ({ interval: 1, isOver: beginTurn(this.#links.frames) });
 
   send(messages: readonly Message[]): void {
     this.counters.messages += messages.length;
@@ -83,7 +66,7 @@ export class ThreadTransport implements Transport {
   flush({ depth, held }: Backlog): void {
     const { backlogs, thread } = this.#options;
     // The output is charged first, so that no observer sees all threads idle in between.
-    this.counters.writes += this.#links.flush();
+    this.counters.writes += this.#links.frames.flush();
     const handled = this.#deliveries - depth;
     const unhandled = this.#charges.findIndex(({ deliveries }) => deliveries > handled);
     const finished = this.#charges.splice(0, unhandled < 0 ? Infinity : unhandled);
@@ -95,7 +78,7 @@ export class ThreadTransport implements Transport {
   /** The ports stay open, because the main thread ends the workers only after it has received their last output. */
   close(): Promise<void> {
     clearInterval(this.#recheck);
-    this.#links.flush();
+    this.#links.frames.flush();
     return Promise.resolve();
   }
 

@@ -4,24 +4,34 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { LogReports } from "../parts/durable/durability/inspectData.ts";
 import type { StartingValue } from "../state/constants/digests.ts";
 import type { Members } from "../system/layOut.ts";
-import type { SystemDefinition } from "../system/system.ts";
+
+/** The data that each worker gets of a system, or of a plain service. */
+export interface ThreadData {
+  readonly name: string;
+  /** The Buffers among the arguments of constructors, which arrive as plain `Uint8Array`s. */
+  readonly buffers: readonly Uint8Array[];
+}
+
+export interface PlainData extends ThreadData {
+  /** The arguments of the constructor. */
+  readonly configuration: readonly unknown[];
+}
 
 /** A system as data. Classes cannot cross threads, so each worker finds them in its own copy of the program. */
-export interface SystemData extends Required<Pick<SystemDefinition, "name" | "checkOwnership">> {
+export interface SystemData extends ThreadData {
+  readonly checkOwnership: boolean;
   /** The nodes of each role, with their constructors' arguments. */
   readonly members: readonly (Omit<Members, "roleClass"> & { readonly role: string; readonly className: string })[];
-  /** The Buffers among those arguments, which arrive as plain `Uint8Array`s. */
-  readonly buffers: readonly Uint8Array[];
   readonly schema: ProtocolSchema;
   readonly isRewritten: boolean;
-  /** `service` has started it, and it does not run plain. */
-  readonly isHostedService: boolean;
+  /** `service` has started it. */
+  readonly isService: boolean;
   readonly partitions: number | undefined;
 }
 
 /** A worker finds this in `workerData.riven`. */
-export interface WorkerSetup {
-  readonly system: SystemData;
+export interface WorkerSetup<System extends ThreadData = ThreadData> {
+  readonly system: System;
   /** The directory for durable state, which the main thread has locked. */
   readonly data: string | undefined;
   readonly thread: number;
@@ -32,8 +42,8 @@ export interface WorkerSetup {
   readonly reports: MessagePort;
   /** The memory of `Backlogs`. */
   readonly backlogs: SharedArrayBuffer;
-  /** The memory of `CauseTable`, if the system calls the application back. */
-  readonly causes: SharedArrayBuffer | undefined;
+  /** The memory of `CauseTable`, if a hosted system calls the application back. */
+  readonly causes?: SharedArrayBuffer | undefined;
   /** The memory of this worker's `Activity`. */
   readonly activity: SharedArrayBuffer;
 }

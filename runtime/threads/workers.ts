@@ -1,6 +1,7 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { clearInterval, setInterval } from "node:timers";
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
+import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
@@ -13,6 +14,8 @@ export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" |
   readonly program: string | ProgramInMemory;
   readonly count: number;
   readonly log: Log;
+  /** Watches the application's copies of the classes and constants. */
+  readonly watch: ChangeWatch;
 }
 
 type Done = (answer: Answers[WorkerCommand]) => void;
@@ -26,22 +29,27 @@ interface RunningWorker {
 }
 
 export class Workers {
+  /** That of the system. */
+  readonly name: string;
   /** The main thread's ports, by thread. */
   readonly ports: readonly (MessagePort | undefined)[];
   /** Resolves when a worker has failed, and all have ended. */
   readonly failed: Promise<Error>;
   /** Ends all workers, and then resolves {@link failed}. */
-  readonly fail: (reason: string, cause?: unknown) => void;
+  readonly #fail: (reason: string, cause?: unknown) => void;
   readonly #workers: readonly RunningWorker[];
-  readonly #watch: NodeJS.Timeout;
+  readonly #watch: ChangeWatch;
+  readonly #ticker: NodeJS.Timeout;
   #ending: Promise<unknown> | undefined;
   #holds = 0;
 
-  constructor({ program, count, log, ...shared }: WorkersOptions) {
+  constructor({ program, count, log, watch, ...shared }: WorkersOptions) {
     const mesh = connectAll(count + 1);
     const { promise, resolve: onFailed } = Promise.withResolvers<Error>();
+    this.name = shared.system.name;
+    this.#watch = watch;
     this.failed = promise;
-    this.fail = (reason, cause) => {
+    this.#fail = (reason, cause) => {
       if (this.#ending !== undefined) return;
       const error = new Error(`${shared.system.name} has stopped, because ${reason}`, { cause });
       onFailed(this.terminate().then(() => error));
@@ -60,16 +68,23 @@ export class Workers {
         if (report.kind === "done") waiting.shift()?.(report.answer);
       };
       reports.on("message", onReport).unref();
-      worker.on("error", (error: unknown) => this.fail(`a thread failed: ${describeError(error).message}`, error));
-      worker.on("exit", (code) => this.fail(`a thread exited with the code ${String(code)}.`));
+      worker.on("error", (error: unknown) => this.#fail(`a thread failed: ${describeError(error).message}`, error));
+      worker.on("exit", (code) => this.#fail(`a thread exited with the code ${String(code)}.`));
       worker.unref();
       return { worker, waiting, activity, reports, onReport };
     });
     const look = (): void => {
       for (const line of this.#workers.flatMap(({ activity }) => activity.look() ?? [])) log(line);
     };
-    this.#watch = setInterval(look, LOOK_MILLISECONDS).unref();
+    this.#ticker = setInterval(look, LOOK_MILLISECONDS).unref();
   }
+
+  /** Returns false, and ends the threads, if the application has changed a class or a constant. */
+  readonly checkCode = (): boolean => {
+    const change = this.#watch.look();
+    if (change !== undefined) this.#fail(change.message);
+    return change === undefined;
+  };
 
   /** Takes what a thread has reported so far. Its console's lines then precede the replies that followed them. */
   receiveReports(thread: number): void {
@@ -116,7 +131,7 @@ export class Workers {
     if (this.#ending === undefined) {
       this.hold();
       for (const { worker } of this.#workers) worker.ref();
-      clearInterval(this.#watch);
+      clearInterval(this.#ticker);
       this.#ending = Promise.all(this.#workers.map(({ worker }) => worker.terminate()));
     }
     await this.#ending;

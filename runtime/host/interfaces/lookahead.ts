@@ -10,11 +10,10 @@ import type { RoleClass } from "../../../decorators/binding.ts";
 import { describeRole } from "../../../decorators/markers.ts";
 import { isObject } from "../../wire/codec/plainData.ts";
 import type { Log } from "../../wire/log.ts";
-import type { Message } from "../../wire/message.ts";
 
 /** Follows the queue of an inbox, whose oldest message is its *head*. */
-export interface Lookahead {
-  push(delivery: Message): void;
+export interface Lookahead<Delivery> {
+  push(delivery: Delivery): void;
   /** Runs the predictors that are due, and tests whether the results for the head have arrived. */
   prepareHead(): boolean;
   /** Discards the head, once it has been handled. */
@@ -23,7 +22,7 @@ export interface Lookahead {
 }
 
 /** The instance whose calls are predicted. */
-export interface LookaheadHost {
+export interface LookaheadHost<Delivery> {
   /** The `this` of its handlers. */
   readonly state: object;
   /** The arguments of its constructor. */
@@ -32,9 +31,9 @@ export interface LookaheadHost {
   readonly threads: number | undefined;
   readonly log: Log;
   /** Returns the name of the method that a message calls. */
-  methodOf(delivery: Message): string | undefined;
+  methodOf(delivery: Delivery): string | undefined;
   /** Returns a copy of the arguments, or undefined if the message will be rejected or skipped. */
-  argumentsOf(delivery: Message): readonly unknown[] | undefined;
+  argumentsOf(delivery: Delivery): readonly unknown[] | undefined;
   /** Schedules a turn of the inbox. */
   wake(): void;
 }
@@ -42,7 +41,7 @@ export interface LookaheadHost {
 export const OPEN_LOOKAHEAD = Symbol.for("riven.openLookahead");
 
 export interface LookaheadSource {
-  readonly [OPEN_LOOKAHEAD]: (host: LookaheadHost) => Lookahead;
+  readonly [OPEN_LOOKAHEAD]: <Delivery>(host: LookaheadHost<Delivery>) => Lookahead<Delivery>;
 }
 
 export function lookaheadSourceOf(role: RoleClass): LookaheadSource | undefined {

@@ -9,21 +9,15 @@ import { EventEmitter } from "node:events";
 import { BOUND } from "../../../decorators/binding.ts";
 import type { HandleSchema, NamedSchema, RoleSchema } from "../../../decorators/schema.ts";
 import { handlesOf } from "../../../decorators/schemaTests.ts";
-import type { ServiceHost } from "../../host/interfaces/servicePart.ts";
-import { roleSchemaOf } from "../../schema/roleSchema.ts";
 import {
-  APPLICATION_PORT,
   EMITTER,
   isFunctionHandle,
   type ApplicationPort,
   type HandleRelease,
   type ObjectUse,
 } from "../../system/applicationPort.ts";
-import { Packing } from "../../system/packing.ts";
-import { PORT_NODE } from "../../system/systemNodes.ts";
-import { targetOf } from "../../system/targets.ts";
+import type { Packing } from "../../system/packing.ts";
 import { inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
-import type { Cause } from "../../wire/cause.ts";
 import { MAX_PAYLOAD_BYTES } from "../../wire/message.ts";
 
 const RELEASES_PER_MESSAGE = 10_000;
@@ -38,31 +32,37 @@ interface Received {
   receipts: number;
 }
 
-type Sender = (payload: unknown) => unknown;
-
-export class Callbacks {
+/** The way from one instance of a service to the application. */
+export interface CallbackLink {
   readonly schema: RoleSchema;
   readonly packing: Packing;
-  readonly #host: ServiceHost;
-  readonly #causeOf: () => Cause | undefined;
+  /** The number of this instance, and a bound on those of all. */
+  readonly instance: number;
+  readonly instances: number;
+  /** Returns the promise of the reply to an `ask`. */
+  send(method: keyof ApplicationPort, payload: ObjectUse | readonly HandleRelease[]): unknown;
+  /** Logs an error that no caller gets. */
+  report(error: unknown): void;
+  /** Tests whether the call of a sink has to wait for the next turn. */
+  isBusy(): boolean;
+}
+
+export class Callbacks {
+  readonly #link: CallbackLink;
+  readonly #packing: Packing;
   /** An object may be passed as several types, so its proxy has the methods of all. */
   readonly #methods = new Set<string>();
   readonly #handles = new Map<number, Received>();
   readonly #collected = new FinalizationRegistry<Received | number>((held) => this.#release(held));
-  readonly #senders: { [method in keyof ApplicationPort]?: Sender } = {};
   #released: HandleRelease[] = [];
   #results = 0;
-  /** The messages of the constructor. Undefined once the host has started. */
+  /** The messages of the constructor. Undefined once the service has started. */
   #early: (() => void)[] | undefined = [];
 
-  /** @param causeOf Returns the cause of code that runs outside an activation. */
-  constructor(host: ServiceHost, causeOf: () => Cause | undefined = () => undefined) {
-    const { deployment, instance } = host;
-    this.#host = host;
-    this.#causeOf = causeOf;
-    this.schema = roleSchemaOf(deployment.schema, instance.role) as RoleSchema;
-    this.packing = deployment.packing ?? new Packing([]);
-    for (const { handle } of handlesOf(this.schema)) for (const name of Object.keys(handle)) this.#methods.add(name);
+  constructor(link: CallbackLink) {
+    this.#link = link;
+    this.#packing = link.packing;
+    for (const { handle } of handlesOf(link.schema)) for (const name of Object.keys(handle)) this.#methods.add(name);
   }
 
   start(): void {
@@ -83,7 +83,7 @@ export class Callbacks {
   redirectEvents(object: object): void {
     if (!(object instanceof EventEmitter)) return;
     const emit = (...values: readonly unknown[]): boolean => {
-      this.#post("tell", { target: EMITTER, path: ["emit"], values: this.packing.wrap(values) });
+      this.#post("tell", { target: EMITTER, path: ["emit"], values: this.#packing.wrap(values) });
       return true;
     };
     Object.defineProperty(object, "emit", { value: emit, writable: true, configurable: true });
@@ -94,7 +94,8 @@ export class Callbacks {
     path: readonly string[],
     values: readonly unknown[],
   ): PromiseLike<unknown> | undefined {
-    return this.#send("ask", { target, path, values: this.packing.wrap(values) }) as PromiseLike<unknown> | undefined;
+    return this.#link.send("ask", { target, path, values: this.#packing.wrap(values) }) as
+      PromiseLike<unknown> | undefined;
   }
 
   /**
@@ -105,12 +106,11 @@ export class Callbacks {
   sinkAt(target: number, path: readonly string[] = [], root: object = {}): object {
     const post = (kind: "tell" | "set", at: readonly string[], values: readonly unknown[], result?: number): void => {
       this.#reporting(() => {
-        const packed = this.packing.pack(values, "flatten");
+        const packed = this.#packing.pack(values, "flatten");
         // The outbox would fail the activation.
         if (packed.length > MAX_PAYLOAD_BYTES / 2) throw new RangeError("A sink's arguments are too large to be sent.");
         const use = { target, path: at, values: { packed }, ...(result !== undefined && { result }) };
-        // A hosted activation cannot begin within other work of the host, such as the check of a loan.
-        const mustWait = this.packing.isHosted && this.#early === undefined && !this.#host.outbox.isOpen;
+        const mustWait = this.#early === undefined && this.#link.isBusy();
         if (mustWait) inEmptyContext(() => nextTurn(() => this.#reporting(() => this.#post(kind, use))));
         else this.#post(kind, use);
       });
@@ -136,13 +136,12 @@ export class Callbacks {
   /** Passes on the calls of one method of a sink, whose results no code uses. */
   sinkMethod(target: number, name: string): (...values: readonly unknown[]) => void {
     return (...values) =>
-      this.#post("tell", { target, path: [name], values: { packed: this.packing.pack(values, "flatten") } });
+      this.#post("tell", { target, path: [name], values: { packed: this.#packing.pack(values, "flatten") } });
   }
 
   /** No other thread chooses the same number. */
   #numberResult(): number {
-    const { deployment, instance } = this.#host;
-    return -(++this.#results * deployment.instances.length + instance.number);
+    return -(++this.#results * this.#link.instances + this.#link.instance);
   }
 
   /**
@@ -150,14 +149,14 @@ export class Callbacks {
    * thenable, so that only a call which some code awaits costs a reply.
    */
   #tell(target: number, path: readonly string[], values: readonly unknown[]): PromiseLike<void> {
-    const use = { target, path, values: this.packing.wrap(values), call: this.#numberResult() };
+    const use = { target, path, values: this.#packing.wrap(values), call: this.#numberResult() };
     this.#post("tell", use);
     return {
       then: (onEnd, onFailure) => {
         // The analysis of hosted code assumes that this call suspends nothing.
-        if (this.packing.isHosted)
+        if (this.#packing.isHosted)
           throw new TypeError("This service cannot wait for a handle's void method. Declare its result as a promise.");
-        const reply = this.#send("ask", { ...use, values: { data: [] } }) as PromiseLike<unknown>;
+        const reply = this.#link.send("ask", { ...use, values: { data: [] } }) as PromiseLike<unknown>;
         return reply.then((): void => undefined).then(onEnd, onFailure);
       },
     };
@@ -167,7 +166,7 @@ export class Callbacks {
     try {
       work();
     } catch (error) {
-      this.#host.report(error);
+      this.#link.report(error);
     }
   }
 
@@ -215,22 +214,7 @@ export class Callbacks {
   }
 
   #post(method: Exclude<keyof ApplicationPort, "ask">, payload: ObjectUse | readonly HandleRelease[]): void {
-    if (this.#early === undefined) this.#send(method, payload);
-    else this.#early.push(() => this.#send(method, payload));
-  }
-
-  #send(method: keyof ApplicationPort, payload: unknown): unknown {
-    const { outbox } = this.#host;
-    const send = (this.#senders[method] ??= this.#senderOf(method));
-    return outbox.isOpen ? send(payload) : this.#host.activate(() => send(payload), this.#causeOf());
-  }
-
-  #senderOf(method: keyof ApplicationPort): Sender {
-    const { deployment, outbox } = this.#host;
-    const port = deployment.roles.get(APPLICATION_PORT);
-    const handler = port?.handlers.get(method);
-    if (port === undefined || handler === undefined) throw new Error("The build lacks the application's port.");
-    const target = targetOf(port, PORT_NODE);
-    return (payload) => outbox.send(target, handler, payload);
+    if (this.#early === undefined) this.#link.send(method, payload);
+    else this.#early.push(() => this.#link.send(method, payload));
   }
 }

@@ -54,3 +54,28 @@ export function bytesOf({ block: { view, attached }, start, end }: Encoded): Uin
   const bytes = new Uint8Array(view.buffer, view.byteOffset + start, end - start);
   return attached === undefined ? bytes : inlined(bytes, attached);
 }
+
+/** Above this length, a native copy is faster than a loop. */
+const SHORT_COPY = 192;
+
+/** Returns the position after the copy. */
+export function copyBytes({ block, start, end }: Encoded, target: ByteBlock, position: number): number {
+  const size = end - start;
+  const from = block.view;
+  const to = target.view;
+  if (size > SHORT_COPY) target.bytes.set(block.bytes.subarray(start, end), position);
+  else if (size < 8) for (let i = 0; i < size; i++) to.setUint8(position + i, from.getUint8(start + i));
+  else {
+    // The last eight bytes overlap those before them.
+    for (let i = 0; i < size - 8; i += 8) copyEight(from, start + i, to, position + i);
+    copyEight(from, end - 8, to, position + size - 8);
+  }
+  return position + size;
+}
+
+/** Every double but NaN keeps its bits. */
+function copyEight(from: DataView, start: number, to: DataView, position: number): void {
+  const value = from.getFloat64(start, true);
+  if (Number.isNaN(value)) to.setBigInt64(position, from.getBigInt64(start));
+  else to.setFloat64(position, value, true);
+}

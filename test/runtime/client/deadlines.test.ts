@@ -3,7 +3,7 @@ import { Deadlines } from "../../../runtime/client/deadlines.ts";
 import type { PendingCall } from "../../../runtime/client/pendingCall.ts";
 
 let calls: CallTable<PendingCall>;
-let deadlines: Deadlines;
+let deadlines: Deadlines<PendingCall>;
 /** The deadline of each expired call, and the time at which it expired. */
 let expired: (readonly [deadline: number, time: number])[];
 /** The time for which the event loop has been blocked. It passes for the clock, but fires no timer. */

@@ -71,7 +71,6 @@ export const simulateApplication: NonNullable<Parts["service"]> = ({ deployment,
         return method.apply(this, receive(parameters, values));
       };
     },
-    argumentsOf: (_, values) => values,
     start: () => undefined,
   };
 };

@@ -7,7 +7,7 @@ import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { applyPlans } from "../../../../plugin/planner/applyPlans.ts";
-import { evaluateKey } from "../../../../runtime/system/plainSystem.ts";
+import { evaluateKey } from "../../../../runtime/threads/plain/describePlain.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { byTier } from "../../../support/tier.ts";
 import { METHODS, service } from "./generateService.ts";

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/bank/services.ts",
     "folder": "test/runtime/threads/bank/rewritten",
-    "digest": "bd7578539e754b03",
+    "digest": "596405469c3afd67",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -178,4 +178,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum c58f796e
+// riven checksum 89f365ac

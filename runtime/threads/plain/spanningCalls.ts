@@ -18,9 +18,9 @@ import type { Entries, OwnedField } from "./ownedField.ts";
 
 export type SpanningRoute = Extract<PlainRoute, { readonly kind: "gather" | "concatenate" | "each" }>;
 
-/** One thread's contribution to the call that was made at `time`. */
+/** One thread's contribution to a call. */
 export interface CallPart {
-  readonly time: number;
+  readonly call: number;
   readonly content?: Uint8Array;
   readonly error?: Uint8Array;
 }
@@ -53,7 +53,7 @@ export class SpanningCalls {
   }
 
   /** Returns the promise of the result on the first thread, and nothing on the others. */
-  run(route: SpanningRoute, time: number, method: () => unknown): Promise<unknown> | undefined {
+  run(route: SpanningRoute, id: number, method: () => unknown): Promise<unknown> | undefined {
     const { partition, packing, admits, send } = this.#options;
     let part: CallPart;
     try {
@@ -62,32 +62,29 @@ export class SpanningCalls {
       // An entry may hold what the method does not read, such as a timer.
       const holdsObjects = route.kind === "gather" && Object.values(content).some(hasObjectValue);
       const wrapped = holdsObjects ? { packed: packing.pack(content, "flatten") } : packing.wrap(content);
-      part = { time, content: encodePayload(wrapped, rules) };
+      part = { call: id, content: encodePayload(wrapped, rules) };
     } catch (error) {
-      part = { time, error: packing.pack(error, "omit") };
+      part = { call: id, error: packing.pack(error, "omit") };
     }
     if (partition > 0) {
       send(part);
       return undefined;
     }
-    // This thread has skipped those calls, because their deadlines had passed.
-    for (const [earlier, { onComplete }] of this.#calls)
-      if (earlier < time && onComplete === undefined) this.#calls.delete(earlier);
-    const call = this.#callAt(time);
+    const call = this.#callWith(id);
     const complete = new Promise<void>((resolve) => (call.onComplete = resolve));
     this.receive(part);
     return complete.then(() => this.#combine(route, call.parts, method));
   }
 
   receive(part: CallPart): void {
-    const call = this.#callAt(part.time);
+    const call = this.#callWith(part.call);
     if (call.parts.push(part) < this.#options.partitions) return;
-    this.#calls.delete(part.time);
+    this.#calls.delete(part.call);
     call.onComplete?.();
   }
 
-  #callAt(time: number): Collecting {
-    return this.#calls.getOrInsertComputed(time, () => ({ parts: [] }));
+  #callWith(id: number): Collecting {
+    return this.#calls.getOrInsertComputed(id, () => ({ parts: [] }));
   }
 
   #field(name: string): OwnedField {

@@ -1,0 +1,25 @@
+/** Prepares the arguments of constructors for their copy to a thread. */
+import type { NamedSchema } from "../../decorators/schema.ts";
+import { isFullyDigested, partsOf } from "../state/constants/digests.ts";
+import { hasIdentity } from "../state/constants/moduleConstant.ts";
+
+/** @throws Error when an argument holds an instance, whose copy would silently lose its class. */
+export function requirePlainArguments(
+  role: string,
+  values: readonly unknown[],
+  parameters: readonly NamedSchema[] = [],
+): void {
+  const index = values.findIndex((value) => !isFullyDigested(value));
+  if (index < 0) return;
+  throw new Error(
+    `The argument ${parameters[index]?.name ?? String(index + 1)} of ${role} cannot be copied to a thread, because it ` +
+      `holds a function or an instance of a class. Pass plain data, and create that object in ${role}, for example as ` +
+      "the parameter's default.",
+  );
+}
+
+export function buffersIn(root: object): readonly Uint8Array[] {
+  const objects = new Set([root]);
+  for (const object of objects) for (const [, part] of partsOf(object)) if (hasIdentity(part)) objects.add(part);
+  return [...objects].filter((object) => Buffer.isBuffer(object));
+}

@@ -1,0 +1,55 @@
+/** Starts a service that does not run plain: as a system with one node, whose only client is the application. */
+import { callRecorder } from "../../decorators/callRecorder.ts";
+import { handlesOf } from "../../decorators/schemaTests.ts";
+import type { BuiltServices } from "../embedded/attachBuild.ts";
+import { parametersOf, withApplicationPort } from "../system/applicationPort.ts";
+import { MAIN } from "../system/defaultRouting.ts";
+import { Packing } from "../system/packing.ts";
+import type { RewrittenSystem } from "../system/system.ts";
+import { selectHosted } from "./selectService.ts";
+import { sendingHandles } from "./sendArguments.ts";
+import { APPLICATION, asRewrite, callsOf } from "./serviceClient.ts";
+import { methodsOf } from "./serviceMethods.ts";
+import { keepObjects, type ServiceStart, type StartedService } from "./serviceStart.ts";
+import { embedOnThreads } from "./startThreads.ts";
+
+export async function startHosted(start: ServiceStart, built: BuiltServices): Promise<StartedService> {
+  const { role, name, args = [], data, ports, log, threads, program } = start;
+  const rewritten = rewriteOf(start, built);
+  const { schema, routing, sinks = [], packing = new Packing([]) } = rewritten;
+  const own = schema?.roles[name];
+  const { address, application, copies, emitter, configuration, contextOf } = keepObjects(start, {
+    parameters: own?.parameters ?? [],
+    definitions: schema?.definitions ?? {},
+    state: built.hosted?.[name]?.state,
+    sinks,
+    packing,
+  });
+  const { components = {}, handlers = {} } = routing.roles[name] ?? {};
+  const isPartitioned = components[MAIN]?.partitioned === true;
+  const partitions = isPartitioned ? start.partitions : 1;
+  const system = { name, roles: [{ role, ids: [address.id], configuration }] };
+  const settings = { program, threads, mayExitWhenIdle: true, application };
+  const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
+  const callOf = callsOf(role, embedded.connect(APPLICATION), Infinity);
+  const methods = methodsOf(role, (method) => {
+    const call = callOf(method);
+    const parameters = parametersOf(own, method);
+    return call && copies.guard(method, sendingHandles(method, parameters, contextOf(method), call));
+  });
+  callRecorder()?.recordService(methods, name, args);
+  const keys = Object.values(handlers).flatMap(({ by }) => by?.replaceAll(/\bm\./g, "") ?? []);
+  const lifetime = { stop: () => embedded.stop({ drain: true }), stopped: embedded.stopped };
+  return { methods, lifetime, emitter, partitions, keys: isPartitioned ? keys : undefined };
+}
+
+/** Only a service that uses an object of the application gets its port, and so pays for the contexts of its calls. */
+function rewriteOf({ role, name }: ServiceStart, built: BuiltServices): RewrittenSystem {
+  const described = selectHosted(asRewrite(built), name);
+  const { schema, roles = [role], sinks = [] } = described;
+  const own = schema?.roles[name];
+  const callsBack = sinks.length > 0 || (own !== undefined && (own.emits === true || handlesOf(own).length > 0));
+  // This thread has no loader, so it compares only the constants that are exported.
+  const constants = described.constants?.filter(({ beside }) => beside === undefined);
+  return { ...described, roles, constants, ...(schema && callsBack && { schema: withApplicationPort(schema, name) }) };
+}

@@ -1,0 +1,83 @@
+/** Starts a service that runs plain. It has no host, and the application needs no client. */
+import type { KeyTerm, PlainService } from "../../../decorators/plainService.ts";
+import type { Lifetime } from "../../client/serviceHandle.ts";
+import type { DataDirectory } from "../../parts/durable/durability/dataDirectory.ts";
+import { requireFactories } from "../../system/sharedPorts.ts";
+import { findEmptyContext, inEmptyContext } from "../../wire/asyncContext.ts";
+import type { Log } from "../../wire/log.ts";
+import { buffersIn, requirePlainArguments } from "../constructorArguments.ts";
+import { sendingHandles } from "../sendArguments.ts";
+import { methodsOf } from "../serviceMethods.ts";
+import { keepObjects, type ServiceStart, type StartedService } from "../serviceStart.ts";
+import { startWorkers } from "../startWorkers.ts";
+import type { PlainData } from "../workerProtocol.ts";
+import { ApplicationEnd } from "./applicationEnd.ts";
+import { describePlain } from "./describePlain.ts";
+import { holdDirectory } from "./holdDirectory.ts";
+
+export async function startPlain(start: ServiceStart, service: PlainService): Promise<StartedService> {
+  const description = describePlain(service);
+  const { role, name, ports, log, threads, program } = start;
+  const { version, packing } = description;
+  requireFactories(service.ports, ports);
+  const objects = keepObjects(start, { ...service, state: service.state, packing });
+  const { address, application, copies, emitter, configuration, contextOf } = objects;
+  requirePlainArguments(name, configuration, service.parameters);
+  const options = { description, address, application, log };
+  const count = service.isWhole === true ? 1 : threads;
+  const system: PlainData = { name, configuration, buffers: buffersIn(configuration) };
+  // This thread has no loader, so it compares only the constants that are exported.
+  const constants = description.constants.filter(({ beside }) => beside === undefined);
+  await findEmptyContext();
+  const data = await holdDirectory(start, description);
+  const settings = { program, count, threads, log, system, data, version, constants, frozenRoles: [{ role }] };
+  let end: ApplicationEnd;
+  try {
+    // The listeners of the threads would keep the context of the request that has started them.
+    end = await inEmptyContext(() =>
+      startWorkers(settings, (workers, backlogs) => new ApplicationEnd(options, workers, backlogs)),
+    );
+  } catch (error) {
+    data?.release();
+    throw error;
+  }
+  const methods = methodsOf(role, (method) => {
+    const described = description.methods.find((candidate) => candidate.name === method);
+    if (described === undefined) return undefined;
+    const { parameters, spansKeys } = described;
+    const send = sendingHandles(method, parameters, contextOf(method), end.callOf(described), spansKeys ? count : 1);
+    return copies.guard(method, send);
+  });
+  const keys = description.methods.flatMap(({ route }) => (route.kind === "key" ? printKey(route.key) : []));
+  const lifetime = lifetimeOf(end, data, log);
+  return { methods, lifetime, emitter, partitions: count, keys: service.isWhole === true ? undefined : keys };
+}
+
+function lifetimeOf(end: ApplicationEnd, data: DataDirectory | undefined, log: Log): Lifetime {
+  const { workers, shutdown } = end;
+  const { promise: stopped, resolve, reject } = Promise.withResolvers<void>();
+  // A failure is logged, and an application that catches the errors of its calls need not await this too.
+  stopped.catch(() => undefined);
+  void workers.failed.then((error) => {
+    log(error.cause instanceof Error ? `${error.message}\n${String(error.cause.stack)}` : error.message);
+    shutdown.ignoreExit();
+    // The `catch` of a call may start the service again.
+    data?.release();
+    end.close(error.message, error);
+    reject(error);
+  });
+  const stop = async (): Promise<void> => {
+    await shutdown.finish();
+    end.close(`${workers.name} has been stopped.`);
+    await shutdown.stop();
+    data?.release();
+    resolve();
+  };
+  let stopping: Promise<void> | undefined;
+  return { stop: () => (stopping ??= stop()), stopped };
+}
+
+function printKey(term: KeyTerm): string {
+  if ("path" in term) return term.path.join(".");
+  return `\`${term.join.map((part) => (typeof part === "string" ? part : `\${${printKey(part)}}`)).join("")}\``;
+}

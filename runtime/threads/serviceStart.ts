@@ -1,0 +1,81 @@
+/** The steps that the starts of a plain and of a hosted service share. */
+import { EventEmitter } from "node:events";
+import type { CopiedState, PlainParameter, PlainSink } from "../../decorators/plainService.ts";
+import type { Definitions } from "../../decorators/schema.ts";
+import type { Lifetime } from "../client/serviceHandle.ts";
+import type { Packing } from "../system/packing.ts";
+import type { NodeClass } from "../system/system.ts";
+import { defaultIds } from "../system/systemNodes.ts";
+import type { LogicalAddress } from "../wire/address.ts";
+import type { Log } from "../wire/log.ts";
+import { ApplicationObjects } from "./applicationObjects.ts";
+import { findSink } from "./findSinks.ts";
+import type { ProgramInMemory } from "./programInMemory.ts";
+import { converterOf, type ArgumentContext } from "./sendArguments.ts";
+import type { ThreadOptions } from "./serviceOptions.ts";
+import { StateCopies } from "./stateCopies.ts";
+
+export interface ServiceStart extends ThreadOptions {
+  readonly role: NodeClass;
+  readonly name: string;
+  readonly log: Log;
+  readonly threads: number;
+  /** Those of the stored data, or else one for each thread. */
+  readonly partitions: number;
+  readonly program: string | ProgramInMemory;
+}
+
+export interface StartedService {
+  readonly methods: object;
+  readonly lifetime: Lifetime;
+  readonly emitter: EventEmitter | undefined;
+  readonly partitions: number;
+  /** The printed keys of the methods. Undefined if the class runs whole. */
+  readonly keys: readonly string[] | undefined;
+}
+
+/** The facts of a build about the values that cross threads. */
+interface Crossing {
+  /** Those of the constructor. */
+  readonly parameters: readonly PlainParameter[];
+  readonly definitions: Definitions;
+  readonly sinks: readonly PlainSink<unknown>[];
+  readonly state: CopiedState | undefined;
+  readonly packing: Packing;
+}
+
+export interface ServiceObjects {
+  readonly address: LogicalAddress;
+  readonly application: ApplicationObjects;
+  readonly copies: StateCopies;
+  /** Has the listeners, if the class extends `EventEmitter`. */
+  readonly emitter: EventEmitter | undefined;
+  /** The arguments of the constructor, with a number for each handle. */
+  readonly configuration: readonly unknown[];
+  readonly contextOf: (method: string) => ArgumentContext;
+}
+
+/**
+ * Collects the objects that stay with the application.
+ *
+ * @throws Error when an argument of the constructor lacks its type.
+ */
+export function keepObjects(
+  { role, name, args = [], ports, log }: ServiceStart,
+  { parameters, definitions, sinks, state, packing }: Crossing,
+): ServiceObjects {
+  const address = { role: name, id: defaultIds(name, 1)[0] ?? "" };
+  const emitter = role.prototype instanceof EventEmitter ? new EventEmitter() : undefined;
+  const copies = new StateCopies(state);
+  const own = { emitter, sinks: sinks.map((sink) => findSink(sink, role)), ports };
+  const application = new ApplicationObjects({ ...own, service: address, packing, copies, log });
+  const contextOf = (member: string): ArgumentContext => ({
+    objects: application,
+    packing,
+    definitions,
+    callsOf: (index) => copies.callsOf(member, index),
+  });
+  const converted = converterOf(parameters, contextOf("constructor"), Infinity)?.(args) ?? [];
+  const configuration = [...converted, ...args.slice(converted.length)];
+  return { address, application, copies, emitter, configuration, contextOf };
+}

@@ -14,10 +14,10 @@ import { Players } from "./players.ts";
 const KINDS: readonly Kind[] = ["plain", "cluster", "riven"];
 /** The time of a move grows with the map. */
 const MAP_SIZES = [96, 24];
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 15);
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 31);
 /** V8 optimises a function after thousands of calls, so each server first gets many short moves. */
 const WARM_UP = { seed: 0, reach: 6, milliseconds: 4000 };
-const WARM_UP_ROUNDS = 3;
+const WARM_UP_ROUNDS = 20;
 const TURN_MILLISECONDS = 500;
 
 /** The commands per second of each contender. */

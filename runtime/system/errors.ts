@@ -102,7 +102,7 @@ let runtimeFolder: string | undefined;
 
 function isOfAuthor(frame: string): boolean {
   runtimeFolder ??= /at [^(\n]*\((.*)system[\\/]errors\./.exec(String(new Error().stack))?.[1] ?? "(node:";
-  return !frame.includes(runtimeFolder) && !/[( ]node:/.test(frame);
+  return !frame.includes(runtimeFolder) && !/[( ](?:node:|riven:\/\/generated\/)/.test(frame);
 }
 
 /** Returns the lines of an error's stack that are the author's, in the form of {@link remoteFrames}. */

@@ -223,7 +223,12 @@ function define(target: object, name: string, value: unknown, enumerable: boolea
 
 /** `Error.isError` and Node's printing recognise only what an error's constructor has created. */
 function asNativeError(record: object): object {
-  return Object.setPrototypeOf(new Error(), Reflect.getPrototypeOf(record)) as object;
+  const { stackTraceLimit } = Error;
+  // The copy brings its stack, and recording another would take longer than the rest of the call.
+  Reflect.set(Error, "stackTraceLimit", 0);
+  const error = new Error();
+  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  return Object.setPrototypeOf(error, Reflect.getPrototypeOf(record)) as object;
 }
 
 /** Replaces some objects of a graph, and gives each replacement the properties of its original. */

@@ -10,6 +10,7 @@ import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import { findEmptyContext } from "../wire/asyncContext.ts";
 import type { Log } from "../wire/log.ts";
 import { noteActivity } from "./activity.ts";
+import { cacheStacks } from "./stackCache.ts";
 import type { Answers, ThreadData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 type LaterCommand = Exclude<WorkerCommand, "inspect" | "open">;
@@ -25,6 +26,7 @@ export class WorkerControl<System extends ThreadData> {
 
   constructor() {
     takeThread("worker");
+    cacheStacks();
     for (const bytes of this.setup.system.buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
     // Node's own way is asynchronous, so `process.exit` after an awaited call would lose that call's lines.
     for (const stream of ["stdout", "stderr"] as const) {

@@ -4,7 +4,6 @@
 import type { EventEmitter } from "node:events";
 import { isPromise } from "node:util/types";
 import type { PartsByName } from "../../decorators/plainService.ts";
-import { SharedPorts } from "../system/sharedPorts.ts";
 import {
   EMITTER,
   isFunctionHandle,
@@ -15,18 +14,17 @@ import {
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
 import type { Packing } from "../system/packing.ts";
-import type { Ports } from "../system/system.ts";
-import type { LogicalAddress } from "../wire/address.ts";
 import { afterMicrotasks } from "../wire/asyncContext.ts";
 import { targetOfSink } from "../../decorators/sink.ts";
 import { rateLimited, type Log } from "../wire/log.ts";
 import type { StateCopies } from "./stateCopies.ts";
 
 export interface ApplicationOptions {
-  readonly service: LogicalAddress;
+  readonly service: string;
   readonly emitter: EventEmitter | undefined;
   readonly sinks: readonly unknown[];
-  readonly ports: Ports | undefined;
+  /** Returns the object behind a port of a plain service. */
+  readonly portOf: ((name: string) => Promise<object>) | undefined;
   readonly packing: Packing;
   readonly copies: StateCopies;
   readonly log: Log;
@@ -46,7 +44,6 @@ const KEEP_FAILURE_MILLISECONDS = 10_000;
 export class ApplicationObjects implements ApplicationPort {
   readonly #options: ApplicationOptions;
   readonly #log: Log;
-  readonly #ports: SharedPorts;
   readonly #held = new Map<number, Held>();
   readonly #numbers = new WeakMap<object, number>();
   /** The calls of `void` methods that are running, or have just failed. */
@@ -54,10 +51,9 @@ export class ApplicationObjects implements ApplicationPort {
   #next: number;
 
   constructor(options: ApplicationOptions) {
-    const { emitter, sinks, ports, copies, log } = options;
+    const { emitter, sinks, copies, log } = options;
     this.#options = options;
     this.#log = rateLimited(log, "Further failures of handles are not logged.");
-    this.#ports = new SharedPorts(ports, log);
     for (const [index, object] of [emitter, ...sinks].entries())
       this.#held.set(EMITTER + index, { object, sent: Infinity });
     if (copies.events) this.#held.set(EMITTER, { object: emitter, sent: Infinity, calls: new Set([copies.events]) });
@@ -103,8 +99,7 @@ export class ApplicationObjects implements ApplicationPort {
   async ask(use: ObjectUse): Promise<unknown> {
     const { target, call } = use;
     if (call !== undefined) return this.#calls.get(call)?.then(() => undefined);
-    const { service } = this.#options;
-    const object = typeof target === "string" ? await this.#ports.get(service, target) : this.#held.get(target)?.object;
+    const object = typeof target === "string" ? await this.#options.portOf?.(target) : this.#held.get(target)?.object;
     return this.#call(object, use);
   }
 
@@ -144,7 +139,7 @@ export class ApplicationObjects implements ApplicationPort {
   }
 
   #report({ path }: ObjectUse, error: unknown): void {
-    const subject = `${this.#options.service.role} has called ${path.join(".") || "a function"} of the application`;
+    const subject = `${this.#options.service} has called ${path.join(".") || "a function"} of the application`;
     this.#log(`${subject}, which failed. ${(error instanceof Error && error.stack) || describeError(error).message}`);
   }
 }

@@ -14,11 +14,11 @@ import { keepObjects, type ServiceStart, type StartedService } from "./serviceSt
 import { embedOnThreads } from "./startThreads.ts";
 
 export async function startHosted(start: ServiceStart, built: BuiltServices): Promise<StartedService> {
-  const { role, name, args = [], data, ports, log, threads, program } = start;
+  const { role, name, id, args = [], data, ports, log, threads, program } = start;
   const rewritten = rewriteOf(start, built);
   const { schema, routing, sinks = [], packing = new Packing([]) } = rewritten;
   const own = schema?.roles[name];
-  const { address, application, copies, emitter, configuration, contextOf } = keepObjects(start, {
+  const { application, copies, emitter, configuration, contextOf } = keepObjects(start, {
     parameters: own?.parameters ?? [],
     definitions: schema?.definitions ?? {},
     state: built.hosted?.[name]?.state,
@@ -28,7 +28,7 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
   const { components = {}, handlers = {} } = routing.roles[name] ?? {};
   const isPartitioned = components[MAIN]?.partitioned === true;
   const partitions = isPartitioned ? start.partitions : 1;
-  const system = { name, roles: [{ role, ids: [address.id], configuration }] };
+  const system = { name, roles: [{ role, ids: [id], configuration }] };
   const settings = { program, threads, mayExitWhenIdle: true, application };
   const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
   const callOf = callsOf(role, embedded.connect(APPLICATION), Infinity);

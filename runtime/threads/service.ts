@@ -6,6 +6,7 @@ import { standardLog } from "../embedded/logStream.ts";
 import { OnDemand } from "../embedded/onDemand.ts";
 import { requireCurrent } from "../system/requireCurrent.ts";
 import type { NodeClass } from "../system/system.ts";
+import { defaultIds } from "../system/systemNodes.ts";
 import { loadBuiltServices } from "./builtServices.ts";
 import { nameOfService } from "./serviceMethods.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
@@ -36,7 +37,8 @@ export async function startService<R extends object>(
     if (data === undefined && plain === undefined && built.hasJournals === true) throw needsDirectory(name);
     if (options.checkSources !== false) requireCurrent(built.sources, role, WITHOUT_SOURCES);
     const partitions = (await storedPartitions(name, data)) ?? threads;
-    const start: ServiceStart = { ...options, role, name, log, threads, partitions, program: program.module };
+    const [id = ""] = defaultIds(name, 1);
+    const start: ServiceStart = { ...options, role, name, id, log, threads, partitions, program: program.module };
     const started =
       plain === undefined
         ? await (await SERVICE_KINDS.hosted.load()).startHosted(start, built)

@@ -5,10 +5,8 @@ import type { Definitions } from "../../decorators/schema.ts";
 import type { Lifetime } from "../client/serviceHandle.ts";
 import type { Packing } from "../system/packing.ts";
 import type { NodeClass } from "../system/system.ts";
-import { defaultIds } from "../system/systemNodes.ts";
-import type { LogicalAddress } from "../wire/address.ts";
 import type { Log } from "../wire/log.ts";
-import { ApplicationObjects } from "./applicationObjects.ts";
+import { ApplicationObjects, type ApplicationOptions } from "./applicationObjects.ts";
 import { findSink } from "./findSinks.ts";
 import type { ProgramInMemory } from "./programInMemory.ts";
 import { converterOf, type ArgumentContext } from "./sendArguments.ts";
@@ -18,6 +16,8 @@ import { StateCopies } from "./stateCopies.ts";
 export interface ServiceStart extends ThreadOptions {
   readonly role: NodeClass;
   readonly name: string;
+  /** That of the service's only node. */
+  readonly id: string;
   readonly log: Log;
   readonly threads: number;
   /** Those of the stored data, or else one for each thread. */
@@ -45,7 +45,6 @@ interface Crossing {
 }
 
 export interface ServiceObjects {
-  readonly address: LogicalAddress;
   readonly application: ApplicationObjects;
   readonly copies: StateCopies;
   /** Has the listeners, if the class extends `EventEmitter`. */
@@ -61,14 +60,14 @@ export interface ServiceObjects {
  * @throws Error when an argument of the constructor lacks its type.
  */
 export function keepObjects(
-  { role, name, args = [], ports, log }: ServiceStart,
+  { role, name, args = [], log }: ServiceStart,
   { parameters, definitions, sinks, state, packing }: Crossing,
+  portOf?: ApplicationOptions["portOf"],
 ): ServiceObjects {
-  const address = { role: name, id: defaultIds(name, 1)[0] ?? "" };
   const emitter = role.prototype instanceof EventEmitter ? new EventEmitter() : undefined;
   const copies = new StateCopies(state);
-  const own = { emitter, sinks: sinks.map((sink) => findSink(sink, role)), ports };
-  const application = new ApplicationObjects({ ...own, service: address, packing, copies, log });
+  const own = { emitter, sinks: sinks.map((sink) => findSink(sink, role)), portOf };
+  const application = new ApplicationObjects({ ...own, service: name, packing, copies, log });
   const contextOf = (member: string): ArgumentContext => ({
     objects: application,
     packing,
@@ -77,5 +76,5 @@ export function keepObjects(
   });
   const converted = converterOf(parameters, contextOf("constructor"), Infinity)?.(args) ?? [];
   const configuration = [...converted, ...args.slice(converted.length)];
-  return { address, application, copies, emitter, configuration, contextOf };
+  return { application, copies, emitter, configuration, contextOf };
 }

@@ -12,18 +12,23 @@ function loadedBy(...entryPoints: string[]): readonly string[] {
   return [...loaded];
 }
 
-const loaded = loadedBy("decorators/index.ts", "runtime/entry/index.ts", "runtime/threads/service.ts");
-const files = loaded.filter((path) => /^(decorators|runtime)\//.test(path));
+describe.each([
+  { kind: "hosted", start: "runtime/threads/hostedService.ts", bound: 16_000, hasClient: true },
+  { kind: "plain", start: "runtime/threads/plain/startPlain.ts", bound: 14_000, hasClient: false },
+])("the caller of a volatile $kind service", ({ start, bound, hasClient }) => {
+  const loaded = loadedBy("decorators/index.ts", "runtime/entry/index.ts", "runtime/threads/service.ts", start);
+  const files = loaded.filter((path) => /^(decorators|runtime)\//.test(path));
 
-test("the caller of a volatile service holds a bounded number of lines", () => {
-  const lines = files.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
-  expect(files).toContain("runtime/client/client.ts");
-  expect(lines).toBeLessThanOrEqual(16_000);
-});
+  it("holds a bounded number of lines", () => {
+    const lines = files.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
+    expect(files.includes("runtime/client/client.ts")).toBe(hasClient);
+    expect(lines).toBeLessThanOrEqual(bound);
+  });
 
-test("it loads no host, optional part or TCP, and no OpenTelemetry", () => {
-  const helpers = /\/(availableCores|exportConditions|temporaryDirectory)\.ts$/;
-  expect(files.filter((file) => /^runtime\/(host|parts|tcp)\//.test(file) && !helpers.test(file))).toEqual([]);
-  const packages = loaded.filter((path) => !files.includes(path) && !path.startsWith("node:"));
-  expect(packages).toEqual(["reflect-metadata/no-conflict"]);
+  it("loads no host, optional part or TCP, and no OpenTelemetry", () => {
+    const helpers = /\/(availableCores|exportConditions|temporaryDirectory)\.ts$/;
+    expect(files.filter((file) => /^runtime\/(host|parts|tcp)\//.test(file) && !helpers.test(file))).toEqual([]);
+    const packages = loaded.filter((path) => !files.includes(path) && !path.startsWith("node:"));
+    expect(packages).toEqual(["reflect-metadata/no-conflict"]);
+  });
 });

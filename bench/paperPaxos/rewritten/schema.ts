@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/paperPaxos/riven.plan.ts",
     "folder": "bench/paperPaxos/rewritten",
-    "digest": "0080630f857c7f68",
+    "digest": "48969361e1451865",
     "parts": ["coordination", "validation"]
   },
   "roles": {
@@ -207,4 +207,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 5a179b52
+// riven checksum 9ba762fc

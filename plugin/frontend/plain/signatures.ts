@@ -23,6 +23,8 @@ export interface CopyNeeds {
   readonly blocker: string | undefined;
   /** The immutable classes whose instances it may hold. */
   readonly classes: readonly ts.ClassDeclaration[];
+  /** Names a package's class without methods that it may hold. No thread can restore that, or know what it hides. */
+  readonly packageClass?: string | undefined;
 }
 
 export interface ServiceParameter {
@@ -36,6 +38,10 @@ const CONTAINERS = /^(?:Readonly)?(?:Array|Map|Set)$/;
 const VALUES = new Set(["Date", "Buffer", ...TYPED_ARRAYS]);
 /** A generic type may unfold without end. */
 const MOST_TYPES = 5000;
+
+function isOfPackage(node: ts.Declaration | undefined): boolean {
+  return node !== undefined && ts.isClassDeclaration(node) && node.getSourceFile().isDeclarationFile;
+}
 
 export class ServiceSignatures {
   readonly describer: TypeDescriber;
@@ -59,6 +65,7 @@ export class ServiceSignatures {
     const { checker } = this.service.open;
     const types = new Set([root]);
     const classes: ts.ClassDeclaration[] = [];
+    let packageClass: string | undefined;
     const add = (parts: readonly ts.Type[]): void => parts.forEach((part) => types.add(part));
     for (const type of types) {
       if (types.size > MOST_TYPES) return { blocker: "a type that is nested too deeply", classes };
@@ -76,6 +83,7 @@ export class ServiceSignatures {
       }
       add(checker.getIndexInfosOfType(type).map((index) => index.type));
       if (checker.isArrayLikeType(type)) continue;
+      if (isOfPackage(symbol?.valueDeclaration)) packageClass ??= checker.typeToString(type);
       const properties = type.getProperties();
       if (properties.some((property) => isBehaviour(property) || isPrivateName(property))) {
         const family = symbol === undefined ? [] : this.#familyOf(symbol);
@@ -86,7 +94,7 @@ export class ServiceSignatures {
       }
       add(properties.filter((property) => !isBehaviour(property)).map((property) => checker.getTypeOfSymbol(property)));
     }
-    return { blocker: undefined, classes: [...new Set(classes)] };
+    return { blocker: undefined, classes: [...new Set(classes)], packageClass };
   }
 
   /** Lists a class of the project with its subclasses. */
@@ -158,6 +166,11 @@ export class ServiceSignatures {
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
         label: `this is or holds ${blocker}`,
         help: "send plain data, or an instance of an exported class whose fields are all `readonly`.",
+      });
+    else if (declared.packageClass !== undefined && [...reachableFrom(values)].some(({ kind }) => kind === "foreign"))
+      this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
+        label: `this is or holds an instance of \`${declared.packageClass}\`, which is a class of a package`,
+        help: "send a record of its properties, as in `{ ...instance }`, and declare the type of that record.",
       });
   }
 

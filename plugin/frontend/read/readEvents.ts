@@ -7,6 +7,7 @@
 import { Node, ts, type ClassDeclaration } from "ts-morph";
 import type { OpenProject } from "../project/project.ts";
 import { isNodeEmitter } from "../syntax/emitters.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { callOf, isWrapper } from "../syntax/references.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
@@ -67,26 +68,42 @@ export function findEmitterMisuses(open: OpenProject, role: DecoratedClass): rea
       if (!Node.isPropertyAccessExpression(access)) return [{ kind: "member", name: access }];
       const isEmit = access.getName() === "emit" && !Node.isSuperExpression(access.getExpression());
       const call = isEmit ? callOf(access.compilerNode) : undefined;
-      if (call !== undefined && isDropped(call, open.checker)) return [];
+      if (call !== undefined && isIgnored(call, open.checker)) return [];
       return [{ kind: call === undefined ? "member" : "result", name: access.getNameNode() }];
     });
   return [...overrides, ...uses];
 }
 
-/** Also accepts the result of a callback that is declared `void`, as in `setTimeout(() => this.emit("tick"))`. */
-function isDropped(node: ts.Node, checker: ts.TypeChecker): boolean {
+/**
+ * Tests whether no code sees the result of an `emit`. That includes the result of a callback that is declared `void`, as
+ * in `setTimeout(() => this.emit("tick"))`, and the value of a promise that is itself ignored.
+ */
+export function isIgnored(node: ts.Node, checker: ts.TypeChecker): boolean {
   const { parent } = node;
   if (ts.isExpressionStatement(parent) || ts.isVoidExpression(parent)) return true;
   if (ts.isArrowFunction(parent)) {
+    const { parent: call } = parent;
+    if (ts.isCallExpression(call) && promiseMethodOf(call, checker) !== undefined) return isIgnored(call, checker);
     const expected = membersOf(checker.getContextualType(parent) ?? checker.getUnknownType());
     const signatures = expected.flatMap((type) => type.getCallSignatures());
     const isVoid = (signature: ts.Signature): boolean => (signature.getReturnType().flags & ts.TypeFlags.Void) !== 0;
     return signatures.length > 0 && signatures.every(isVoid);
   }
+  const chained = ts.isPropertyAccessExpression(parent) ? callOf(parent) : undefined;
+  // Unlike `then`, these show the value to no callback.
+  if (chained && ["catch", "finally"].includes(promiseMethodOf(chained, checker) ?? ""))
+    return isIgnored(chained, checker);
   const isBranch = ts.isConditionalExpression(parent) && parent.condition !== node;
   const isLast = ts.isBinaryExpression(parent) && parent.right === node && PASSING.has(parent.operatorToken.kind);
-  const isPassedOn = isWrapper(parent) || isBranch || isLast;
-  return isPassedOn && isDropped(parent, checker);
+  const isPassedOn = isWrapper(parent) || ts.isAwaitExpression(parent) || isBranch || isLast;
+  return isPassedOn && isIgnored(parent, checker);
+}
+
+function promiseMethodOf(call: ts.CallLikeExpression, checker: ts.TypeChecker): string | undefined {
+  const method = checker.getResolvedSignature(call)?.declaration;
+  if (method === undefined || !ts.isMethodSignature(method) || !isOfStandardLibrary(method)) return undefined;
+  const owner = method.parent;
+  return ts.isInterfaceDeclaration(owner) && owner.name.text === "Promise" ? method.name.getText() : undefined;
 }
 
 /** The operators that only pass on their right operand. */

@@ -38,6 +38,10 @@ export class CallRunner implements EntryHandler {
     this.#options = options;
   }
 
+  get callsBack(): boolean {
+    return this.#options.callsBack;
+  }
+
   resume(): void {
     protectBuiltIns();
   }

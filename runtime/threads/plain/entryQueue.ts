@@ -11,7 +11,8 @@ export interface EntryHandler {
   resume(): void;
   /** Returns true if microtasks must run before the next entry. */
   handle(entry: Entry): boolean;
-  /** Follows the microtasks of a turn. */
+  /** True if the end of a turn must follow its microtasks, even those that `handle` has not seen. */
+  readonly callsBack: boolean;
   endTurn(): void;
 }
 
@@ -84,14 +85,16 @@ export class EntryQueue {
   };
 
   readonly #work = (): void => {
+    let hasMicrotasks = false;
     this.#handler?.resume();
     while (this.#handler !== undefined && this.depth > 0 && this.#lookahead?.prepareHead() !== false) {
-      const hasMicrotasks = this.#handler.handle(this.#take());
+      hasMicrotasks = this.#handler.handle(this.#take());
       this.#lookahead?.shift();
       if (this.depth === 0 || this.#isOver(this.depth)) break;
       if (hasMicrotasks) return afterMicrotasks(this.#work);
     }
-    afterMicrotasks(this.#endTurn);
+    if (hasMicrotasks || this.#handler?.callsBack === true) afterMicrotasks(this.#endTurn);
+    else this.#endTurn();
   };
 
   #take(): Entry {

@@ -3,13 +3,12 @@ import { CALLER_PARTS } from "../../embedded/callerParts.ts";
 import type { DataDirectory } from "../../parts/durable/durability/dataDirectory.ts";
 import { defaultRoutes, MAIN } from "../../system/defaultRouting.ts";
 import { layOut } from "../../system/layOut.ts";
-import { defaultIds } from "../../system/systemNodes.ts";
 import type { ServiceStart } from "../serviceStart.ts";
 import type { PlainDescription } from "./describePlain.ts";
 
 /** Locks the directory. Its claim then refuses stored fields that the class has lost. */
 export async function holdDirectory(
-  { data, partitions }: ServiceStart,
+  { id, data, partitions }: ServiceStart,
   { role, name, schema, service }: PlainDescription,
 ): Promise<DataDirectory | undefined> {
   if (data === undefined) return undefined;
@@ -17,7 +16,7 @@ export async function holdDirectory(
   const routing = { roles: { [name]: { ...defaultRoutes(role), components } } };
   const deployment = layOut({
     system: { name, roles: [] },
-    members: [{ roleClass: role, ids: defaultIds(name, 1), configurations: new Map(), isOpen: false }],
+    members: [{ roleClass: role, ids: [id], configurations: new Map(), isOpen: false }],
     rewritten: { components: { [name]: { [MAIN]: role } }, routing },
     clients: 1,
     schema,

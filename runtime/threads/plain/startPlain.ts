@@ -2,7 +2,7 @@
 import type { KeyTerm, PlainService } from "../../../decorators/plainService.ts";
 import type { Lifetime } from "../../client/serviceHandle.ts";
 import type { DataDirectory } from "../../parts/durable/durability/dataDirectory.ts";
-import { requireFactories } from "../../system/sharedPorts.ts";
+import { requireFactories, SharedPorts } from "../../system/sharedPorts.ts";
 import { findEmptyContext, inEmptyContext } from "../../wire/asyncContext.ts";
 import type { Log } from "../../wire/log.ts";
 import { buffersIn, requirePlainArguments } from "../constructorArguments.ts";
@@ -17,11 +17,14 @@ import { holdDirectory } from "./holdDirectory.ts";
 
 export async function startPlain(start: ServiceStart, service: PlainService): Promise<StartedService> {
   const description = describePlain(service);
-  const { role, name, ports, log, threads, program } = start;
+  const { role, name, id, ports, log, threads, program } = start;
   const { version, packing } = description;
   requireFactories(service.ports, ports);
-  const objects = keepObjects(start, { ...service, state: service.state, packing });
-  const { address, application, copies, emitter, configuration, contextOf } = objects;
+  const [address, shared] = [{ role: name, id }, new SharedPorts(ports, log)];
+  const objects = keepObjects(start, { ...service, state: service.state, packing }, (port) =>
+    shared.get(address, port),
+  );
+  const { application, copies, emitter, configuration, contextOf } = objects;
   requirePlainArguments(name, configuration, service.parameters);
   const options = { description, address, application, log };
   const count = service.isWhole === true ? 1 : threads;

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/crdt-cart/riven.plan.ts",
     "folder": "samples/crdt-cart/rewritten",
-    "digest": "1ca140014ed8bdc8",
+    "digest": "d8f04f7ddec3b27d",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -264,4 +264,4 @@ export const schema: ProtocolSchema = {
     "Till.closedAt": ["frozen"]
   }
 };
-// riven checksum be3f4164
+// riven checksum d37ff469

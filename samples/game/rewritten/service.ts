@@ -20,7 +20,7 @@ const services: BuiltServices = {
     "riven": "0.1.0",
     "module": "samples/game/game.ts",
     "folder": "samples/game/rewritten",
-    "digest": "c6ce9f68ab176f39",
+    "digest": "5a07548421260c7b",
     "parts": []
   },
   // prettier-ignore
@@ -107,4 +107,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 13e661c7
+// riven checksum 0b80790e

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/kvs/riven.plan.ts",
     "folder": "samples/kvs/rewritten",
-    "digest": "c7482f5aee3277f3",
+    "digest": "2a34a1cdf720521e",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -175,4 +175,4 @@ export const schema: ProtocolSchema = {
     "comparedColumns": {"Leader.stored": [["collisions"], ["signature"]]}
   }
 };
-// riven checksum 7d32f1ec
+// riven checksum bf058b73

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/lock-server/riven.plan.ts",
     "folder": "samples/lock-server/rewritten",
-    "digest": "51ef518018a43302",
+    "digest": "4fbe14e0e4282030",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -276,4 +276,4 @@ export const schema: ProtocolSchema = {
     "Directory.find": ["frozen"]
   }
 };
-// riven checksum 89aa2c15
+// riven checksum df9c0898

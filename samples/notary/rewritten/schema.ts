@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/notary/riven.plan.ts",
     "folder": "samples/notary/rewritten",
-    "digest": "0874c242e7b49b05",
+    "digest": "28d00f99850cebb2",
     "parts": ["timers", "async", "validation"]
   },
   "roles": {
@@ -74,4 +74,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Notary.record": ["frozen"]}
 };
-// riven checksum 76ac134a
+// riven checksum 0ae5ba1d

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/paxos-textbook/riven.plan.ts",
     "folder": "samples/paxos-textbook/rewritten",
-    "digest": "87137409dec7129a",
+    "digest": "5da673fec6c9bb6a",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -130,4 +130,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Acceptor": [["accepted", {"each": "value"}, "slot"]]}
   }
 };
-// riven checksum e3f25a0c
+// riven checksum 82959612

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/paxos/riven.plan.ts",
     "folder": "samples/paxos/rewritten",
-    "digest": "1fedf924d307495d",
+    "digest": "9988b54ef3ed81ca",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -759,4 +759,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum ed02c5bb
+// riven checksum 140f23cf

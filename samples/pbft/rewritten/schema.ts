@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/pbft/riven.plan.ts",
     "folder": "samples/pbft/rewritten",
-    "digest": "bc49a98c771fbc0e",
+    "digest": "bc21a11b2b0d07c4",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -516,4 +516,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum b084b1c3
+// riven checksum 37719eac

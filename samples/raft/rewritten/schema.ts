@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/raft/riven.plan.ts",
     "folder": "samples/raft/rewritten",
-    "digest": "e9261822bf11ad2b",
+    "digest": "b3923b3efc42e10b",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -213,4 +213,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 4c47b673
+// riven checksum 4021778f

@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "riven.plan.ts",
     "folder": "rewritten",
-    "digest": "5ad37af220f72dab",
+    "digest": "719dc8d5beba8d59",
     "parts": ["timers", "async", "validation"]
   },
   importedClasses: () => [ConsumeDto],
@@ -92,4 +92,4 @@ export const schema: ProtocolSchema = {
   "plainClasses": ["ConsumeDto"],
   "inputClasses": ["ConsumeDto"]
 };
-// riven checksum 3f318da4
+// riven checksum 4203f1d2

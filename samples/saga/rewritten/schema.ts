@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/saga/riven.plan.ts",
     "folder": "samples/saga/rewritten",
-    "digest": "2e5deaaa79c5474a",
+    "digest": "4d4666e2377785b5",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -181,4 +181,4 @@ export const schema: ProtocolSchema = {
   },
   "plan": {"payloads": {"Agency.book": ["frozen", "closed"], "Agency.status": ["frozen"]}}
 };
-// riven checksum 8c45fe89
+// riven checksum b8b4ec57

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/search/search.ts",
     "folder": "samples/search/rewritten",
-    "digest": "4458cbc98dcd6cee",
+    "digest": "00ff6f048175abe5",
     "parts": ["timers", "async", "coordination"]
   },
   "roles": {
@@ -85,4 +85,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum ad7160af
+// riven checksum 3a21445d

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc-postgres/riven.plan.ts",
     "folder": "samples/twopc-postgres/rewritten",
-    "digest": "47a0a6d00a6939aa",
+    "digest": "3009496c1090d65f",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -180,4 +180,4 @@ export const schema: ProtocolSchema = {
     "Bank.finish": ["frozen"]
   }
 };
-// riven checksum ca9ab395
+// riven checksum c272c591

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/twopc/riven.plan.ts",
     "folder": "samples/twopc/rewritten",
-    "digest": "872487047491753d",
+    "digest": "cc06f2a22f40a27b",
     "parts": ["timers", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -154,4 +154,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 6fd964df
+// riven checksum 106436ad

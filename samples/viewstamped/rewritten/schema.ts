@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/viewstamped/riven.plan.ts",
     "folder": "samples/viewstamped/rewritten",
-    "digest": "d45607ef267e58ec",
+    "digest": "c186a892e235294d",
     "parts": ["validation"]
   },
   "roles": {
@@ -267,4 +267,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum bc1b4b39
+// riven checksum b68a82e2

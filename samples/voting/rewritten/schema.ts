@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/voting/riven.plan.ts",
     "folder": "samples/voting/rewritten",
-    "digest": "3abfb2902a7e4a81",
+    "digest": "26c16719c5ca6aa9",
     "parts": ["validation"]
   },
   "roles": {
@@ -77,4 +77,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Participant.vote": ["frozen"]},
   "plan": {"payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"]}}
 };
-// riven checksum f6788cae
+// riven checksum ff2fc319

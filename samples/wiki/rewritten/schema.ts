@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/wiki/wiki.ts",
     "folder": "samples/wiki/rewritten",
-    "digest": "3af5826d4d9ba5c7",
+    "digest": "86a09e3aaa016ae7",
     "parts": ["membrane", "durable"]
   },
   "roles": {
@@ -69,4 +69,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Wiki.save": ["frozen"], "Wiki.read": ["frozen"], "Wiki.compare": ["frozen"]},
   "errors": ["NotFound", "EditConflict", "TooLong"]
 };
-// riven checksum bdacab12
+// riven checksum 5b0b8249

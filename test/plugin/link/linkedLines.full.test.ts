@@ -33,8 +33,9 @@ const PROGRAMS = [
   {
     program: "a plain service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts", "Visits"),
-    bound: 16_000,
-    without: /^runtime\/(parts\/(?!plain|callbacks)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,
+    bound: 10_000,
+    without:
+      /^runtime\/(parts\/(?!callbacks)|host\/activations|tcp\/|client\/(?!notSent))|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a hosted service's worker",
@@ -60,7 +61,7 @@ const PROGRAMS = [
 it.each(PROGRAMS)("keeps $program within $bound lines, as the README says", async ({ link, bound, without }) => {
   const modules = await link();
   const paths = modules.map((module) => relative(".", module).replaceAll("\\", "/"));
-  expect(paths).toContain("runtime/host/activations.ts");
+  expect(paths).toContain("runtime/wire/codec/messageCodec.ts");
   expect(paths.filter((path) => without.test(path))).toEqual([]);
   const lines = modules.reduce((sum, file) => sum + readFileSync(file, "utf8").split("\n").length - 1, 0);
   expect(lines).toBeLessThanOrEqual(bound);

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/call/limiter/riven.plan.ts",
     "folder": "bench/call/limiter/rewritten",
-    "digest": "9188b63a943647a2",
+    "digest": "263e50a4465ff7d6",
     "parts": ["timers", "async", "validation"]
   },
   "roles": {
@@ -97,4 +97,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Limiter.take": ["frozen"], "LayeredLimiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };
-// riven checksum a314a475
+// riven checksum 4dad7501

@@ -1,4 +1,4 @@
-/** A day of trading: limit orders near the spread, of which some cross it, cancellations and a few market orders. */
+/** A day of trading: limit orders near the spread, of which some cross it, cancellations and a few market orders. An order of size 0 is invalid. */
 import { Side } from "nodejs-order-book";
 import type { Random, Step } from "../../application/script.ts";
 
@@ -8,7 +8,7 @@ export function stepsOf(symbol: string, random: Random): Step[] {
   const steps: Step[] = [{ method: "open", args: [symbol] }];
   const placed: string[] = [];
   while (steps.length < CALLS) {
-    const [choice, side, size] = [random(100), random(2) === 0 ? Side.BUY : Side.SELL, 1 + random(100)];
+    const [choice, side, size] = [random(100), random(2) === 0 ? Side.BUY : Side.SELL, random(100)];
     const id = `order-${steps.length}`;
     if (choice < 35 && placed.length > 50) {
       // The order may have been filled since.

@@ -2,6 +2,8 @@ import { OrderBook, type ICancelOrder, type IProcessOrder } from "nodejs-order-b
 import type { LimitOrderOptions, MarketOrderOptions } from "nodejs-order-book";
 import { Ask, Service } from "riven";
 
+const asRecord = (result?: IProcessOrder) => result && { ...result, err: result.err && { ...result.err } };
+
 @Service({ isolated: ["books"] })
 export class Exchange {
   private readonly books = new Map<string, OrderBook>();
@@ -10,12 +12,12 @@ export class Exchange {
     this.books.set(symbol, new OrderBook());
   }
 
-  @Ask() limit(symbol: string, order: LimitOrderOptions): IProcessOrder | undefined {
-    return this.books.get(symbol)?.limit(order);
+  @Ask() limit(symbol: string, order: LimitOrderOptions) {
+    return asRecord(this.books.get(symbol)?.limit(order));
   }
 
-  @Ask() market(symbol: string, order: MarketOrderOptions): IProcessOrder | undefined {
-    return this.books.get(symbol)?.market(order);
+  @Ask() market(symbol: string, order: MarketOrderOptions) {
+    return asRecord(this.books.get(symbol)?.market(order));
   }
 
   @Ask() cancel(symbol: string, id: string): ICancelOrder | undefined {

@@ -1,30 +1,29 @@
+import { EventEmitter, once } from "node:events";
 import { Ask, Service } from "riven";
 import { Doc } from "yjs";
-import { createYjsServer, type YjsServer } from "yjs-server";
-import { Connection, type Socket } from "./connection.ts";
+import { createYjsServer, type IWebSocket, type YjsServer } from "yjs-server";
 
 @Service({ isolated: ["rooms"] })
 export class Rooms {
-  private readonly rooms = new Map<string, { server: YjsServer; connections: Map<number, Connection> }>();
+  private readonly rooms = new Map<string, { server: YjsServer; peers: Map<number, EventEmitter> }>();
 
-  /** Resolves once the server has greeted the client. */
-  @Ask() async join(room: string, client: number, socket: Socket): Promise<void> {
-    if (!this.rooms.has(room))
-      this.rooms.set(room, { server: createYjsServer({ createDoc: () => new Doc() }), connections: new Map() });
-    const { server, connections } = this.rooms.get(room)!;
-    await new Promise<void>((resolve) => {
-      const connection = new Connection(socket, resolve);
-      connections.set(client, connection);
-      server.handleConnection(connection, { url: `/${room}` });
-    });
+  @Ask() async join(room: string, client: number, socket: { send(bytes: Uint8Array): void; close(): void }) {
+    const create = () => ({ server: createYjsServer({ createDoc: () => new Doc() }), peers: new Map() });
+    const { server, peers } = this.rooms.getOrInsertComputed(room, create);
+    const [peer, close] = [new EventEmitter(), () => socket.close()];
+    const send = (bytes: Uint8Array) => (socket.send(bytes), peer.emit("sent"));
+    const events = { addEventListener: peer.on, removeEventListener: peer.off, ping: () => peer.emit("pong") };
+    peers.set(client, Object.assign(peer, events, { readyState: 1, send, close, terminate: close }));
+    server.handleConnection(peer as unknown as IWebSocket, { url: `/${room}` });
+    await once(peer, "sent");
   }
 
   @Ask() receive(room: string, client: number, bytes: Uint8Array): void {
-    this.rooms.get(room)?.connections.get(client)?.emit("message", { data: bytes.slice().buffer });
+    this.rooms.get(room)?.peers.get(client)?.emit("message", { data: bytes.slice().buffer });
   }
 
   @Ask() leave(room: string, client: number): void {
-    this.rooms.get(room)?.connections.get(client)?.emit("close", { code: 1000 });
-    this.rooms.get(room)?.connections.delete(client);
+    this.rooms.get(room)?.peers.get(client)?.emit("close", { code: 1000 });
+    this.rooms.get(room)?.peers.delete(client);
   }
 }

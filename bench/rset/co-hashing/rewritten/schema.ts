@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/co-hashing/riven.plan.ts",
     "folder": "bench/rset/co-hashing/rewritten",
-    "digest": "cabba847b4e7fb47",
+    "digest": "e788e83d0ae9a8ac",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -120,4 +120,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 63b49542
+// riven checksum 5c2dc02b

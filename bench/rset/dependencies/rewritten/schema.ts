@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/dependencies/riven.plan.ts",
     "folder": "bench/rset/dependencies/rewritten",
-    "digest": "4c550810aef77c27",
+    "digest": "f6a373c6b1c9c635",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -138,4 +138,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 79a504a3
+// riven checksum 1cbc22a9

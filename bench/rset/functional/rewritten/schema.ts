@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/functional/riven.plan.ts",
     "folder": "bench/rset/functional/rewritten",
-    "digest": "b36256b885c190a8",
+    "digest": "a6aa87f8b75e0da0",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -68,4 +68,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Leader.insert": ["frozen"]}
 };
-// riven checksum fa44591b
+// riven checksum 86bdd9bd

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/monotonic/riven.plan.ts",
     "folder": "bench/rset/monotonic/rewritten",
-    "digest": "3133501fbe4f67c2",
+    "digest": "c4bff112e2caf535",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -137,4 +137,4 @@ export const schema: ProtocolSchema = {
     "comparedState": {"Leader": [["ballot"]]}
   }
 };
-// riven checksum f45b06b2
+// riven checksum 8ae834fa

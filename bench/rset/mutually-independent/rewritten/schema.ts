@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/mutually-independent/riven.plan.ts",
     "folder": "bench/rset/mutually-independent/rewritten",
-    "digest": "b916c740b66f9ddd",
+    "digest": "82d60c4e399a3cd1",
     "parts": ["timers", "async", "membrane", "durable", "validation"]
   },
   "roles": {
@@ -120,4 +120,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 9f7e863d
+// riven checksum ef7cc2c8

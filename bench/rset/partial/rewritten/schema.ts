@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "bench/rset/partial/riven.plan.ts",
     "folder": "bench/rset/partial/rewritten",
-    "digest": "1f1f6b324264b597",
+    "digest": "5afdfcc961dacb90",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -141,4 +141,4 @@ export const schema: ProtocolSchema = {
     "Replica.find": ["frozen"]
   }
 };
-// riven checksum 03c8360f
+// riven checksum 072c2084

@@ -12,6 +12,7 @@ import {
   thisContainer,
   type MemberAccess,
 } from "../../desugar/nodes.ts";
+import { isIgnored } from "../../read/readEvents.ts";
 import { isAssigned, isAssignmentOperator, isWrapper, unwrapped } from "../../syntax/references.ts";
 import type { ServiceFacts } from "../facts.ts";
 import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
@@ -270,7 +271,7 @@ export class UseSearch {
     const call = callWith(parent);
     if (members.length === 0) {
       const isEmitting =
-        accessedName(parent) === "emit" && call !== undefined && isDropped(call, facts.service.open.checker);
+        accessedName(parent) === "emit" && call !== undefined && isIgnored(call, facts.service.open.checker);
       const isClassName = accessedName(parent) === "constructor";
       if (!isEmitting && !isClassName) report(facts.service.foreignBase === undefined ? "escape" : "inherited", parent);
     }

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/leases/riven.plan.ts",
     "folder": "test/faults/leases/rewritten",
-    "digest": "3279bd83bb9b4ce1",
+    "digest": "d5385f0b7dd291a8",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -81,4 +81,4 @@ export const schema: ProtocolSchema = {
     "Stopwatch.lap": ["frozen"]
   }
 };
-// riven checksum f2afdc1e
+// riven checksum 60ba308d

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/faults/ledger/riven.plan.ts",
     "folder": "test/faults/ledger/rewritten",
-    "digest": "0c64196aa353cba2",
+    "digest": "3c11e67334bb45b4",
     "parts": ["membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -71,4 +71,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Ledger.deposit": ["frozen"], "Ledger.transfer": ["frozen"], "Ledger.audit": ["frozen"]},
   "plan": {"comparedColumns": {"Ledger.deposit": [["epoch"]]}}
 };
-// riven checksum df9576d3
+// riven checksum a1a9c362

@@ -413,7 +413,35 @@ export const FIELDS: Cases = {
 const receiving = (body: string): string =>
   `${SET} @Ask() run(user: { id: string; score: number; tags: string[] }, others: { id: string; score: number }[], peer: { send(text: string): void; find(): Promise<{ id: string }> }) { ${body} }`;
 
+const ISSUES = {
+  module: 'import { parse, type Issue } from "./parser.js";',
+  options: "{ isolated: [] }",
+};
+
+const emitting = (statement: string): Omit<Case, "expected"> => ({
+  base: "EventEmitter",
+  members: `@Ask() async load(id: string): Promise<void> { const sent = Promise.resolve(id); ${statement} }`,
+});
+
 export const COPIES: Cases = {
+  "an event whose result is the value of an ignored promise": {
+    expected: "(any)",
+    ...emitting('await sent.then((text) => this.emit("sent", text)).finally(() => undefined);'),
+  },
+  "an event whose result a later callback gets": {
+    expected: "RVN196",
+    ...emitting('await sent.then((text) => this.emit("sent", text)).then((isHeard) => console.log(isHeard));'),
+  },
+  "an instance of a package's class in a result": {
+    ...ISSUES,
+    expected: "RVN121",
+    members: "@Ask() check(text: string): { issue: Issue | null } { return parse(text); }",
+  },
+  "a record of its properties": {
+    ...ISSUES,
+    expected: "(any)",
+    members: "@Ask() check(text: string) { const { issue } = parse(text); return { issue: issue && { ...issue } }; }",
+  },
   "a search for an argument": { expected: "RVN179", members: receiving("return others.indexOf(user);") },
   "arguments as keys": { expected: "RVN179", members: receiving("return new Set(others).size;") },
   "an argument in a `switch`": {

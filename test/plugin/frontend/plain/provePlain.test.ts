@@ -171,7 +171,15 @@ beforeAll(() => {
       export const scores = new Scores(); export const scoring = sink(scores);`,
   };
   const unpromised = { "unpromised.ts": DESCRIBED["promised.ts"].replace('{ isolated: ["texts"] }', "") };
-  verdicts = proveAll({ ...Object.fromEntries(files), ...game, ...unpromised, ...DESCRIBED, ...ENTITIES });
+  const parser = "export class Issue { line: number } export function parse(text: string): { issue: Issue | null };";
+  verdicts = proveAll({
+    ...Object.fromEntries(files),
+    "parser.d.ts": parser,
+    ...game,
+    ...unpromised,
+    ...DESCRIBED,
+    ...ENTITIES,
+  });
 }, 120_000);
 
 function proved(file: string): Extract<PlainVerdict, { kind: "proved" }> {

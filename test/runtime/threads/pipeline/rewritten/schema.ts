@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/pipeline/protocol.ts",
     "folder": "test/runtime/threads/pipeline/rewritten",
-    "digest": "2653ffbd744911fc"
+    "digest": "ecbcdc23b73c1092"
   },
   "roles": {
     "Client": {
@@ -56,4 +56,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Producer.produce": ["frozen"], "Producer.confirm": ["frozen"], "Consumer.consume": ["frozen"]}
 };
-// riven checksum ea97be3e
+// riven checksum 22b1df4e

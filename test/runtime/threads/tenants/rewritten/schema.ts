@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/tenants/riven.plan.ts",
     "folder": "test/runtime/threads/tenants/rewritten",
-    "digest": "ade98df4d9427897",
+    "digest": "769d05533316ed9a",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -117,4 +117,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum bc16e354
+// riven checksum 02ae040d

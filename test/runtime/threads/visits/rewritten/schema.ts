@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/visits/visits.ts",
     "folder": "test/runtime/threads/visits/rewritten",
-    "digest": "fd8c734f02e0e071",
+    "digest": "2fe338d66e74ef7b",
     "parts": []
   },
   "roles": {
@@ -34,4 +34,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Visits.count": ["frozen"]}
 };
-// riven checksum f7b28b69
+// riven checksum def0e95b

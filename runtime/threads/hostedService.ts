@@ -1,8 +1,7 @@
 /** Starts a service that does not run plain: as a system with one node, whose only client is the application. */
 import { callRecorder } from "../../decorators/callRecorder.ts";
-import { handlesOf } from "../../decorators/schemaTests.ts";
 import type { BuiltServices } from "../embedded/attachBuild.ts";
-import { parametersOf, withApplicationPort } from "../system/applicationPort.ts";
+import { findUseOfApplication, parametersOf, withApplicationPort } from "../system/applicationPort.ts";
 import { MAIN } from "../system/defaultRouting.ts";
 import { Packing } from "../system/packing.ts";
 import type { RewrittenSystem } from "../system/system.ts";
@@ -48,7 +47,7 @@ function rewriteOf({ role, name }: ServiceStart, built: BuiltServices): Rewritte
   const described = selectHosted(asRewrite(built), name);
   const { schema, roles = [role], sinks = [] } = described;
   const own = schema?.roles[name];
-  const callsBack = sinks.length > 0 || (own !== undefined && (own.emits === true || handlesOf(own).length > 0));
+  const callsBack = sinks.length > 0 || findUseOfApplication(own) !== undefined;
   // This thread has no loader, so it compares only the constants that are exported.
   const constants = described.constants?.filter(({ beside }) => beside === undefined);
   return { ...described, roles, constants, ...(schema && callsBack && { schema: withApplicationPort(schema, name) }) };

@@ -69,7 +69,7 @@ export async function runWorker(program: LinkedWorker): Promise<void> {
 
   const hasUnfinishedWork = (): boolean => runtime.depth > 0 || runtime.hosts.some((host) => host.hasUnfinishedWork);
   control.serve(describe(deployment, instances), {
-    start: () => void runtime.start(),
+    start: () => (runtime.start(), undefined),
     finish: finishing(
       () => runtime.finish(),
       () => runtime.hosts.flatMap((host) => [...host.timeouts]),

@@ -15,6 +15,8 @@ export function cacheStacks(): void {
   Error.prepareStackTrace = (error, sites): string => {
     const head = format(error, []);
     if (known.size === MOST_STACKS) known.clear();
-    return head + known.getOrInsertComputed(sites.join("\n"), () => format(error, sites).slice(head.length));
+    return (
+      head + known.getOrInsertComputed(sites.map(String).join("\n"), () => format(error, sites).slice(head.length))
+    );
   };
 }

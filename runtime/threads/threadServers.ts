@@ -7,11 +7,11 @@ import type { Message } from "../wire/message.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
 import type { ClientTransport } from "../client/clientRuntime.ts";
 import type { Servers, ServersOptions } from "../embedded/embeddedSystem.ts";
-import { Admission } from "./admission.ts";
 import type { Backlogs } from "./backlogs.ts";
 import type { CauseTable } from "./causeTable.ts";
 import { Shutdown } from "./shutdown.ts";
 import { ThreadLinks } from "./threadLinks.ts";
+import { Throttle } from "./throttle.ts";
 import type { Workers } from "./workers.ts";
 import { takeMessages } from "../wire/arrival.ts";
 import { afterMicrotasks, nextTurn } from "../wire/asyncContext.ts";
@@ -25,7 +25,7 @@ export class ThreadServers implements Servers {
   readonly #ports: PortCalls | undefined;
   /** By the number of an instance. */
   readonly #isPort: readonly boolean[];
-  readonly #admission: Admission<Message>;
+  readonly #throttle: Throttle<Message>;
   #isFlushDue = false;
 
   constructor(
@@ -57,12 +57,12 @@ export class ThreadServers implements Servers {
         nextTurn(() => backlogs.discharge(thread, bytes));
       },
     });
-    this.#admission = new Admission(this.#links.frames, backlogs, workers.checkCode);
-    this.shutdown = new Shutdown(workers, this.#admission, log);
+    this.#throttle = new Throttle(this.#links.frames, backlogs, workers.checkCode);
+    this.shutdown = new Shutdown(workers, this.#throttle, log);
   }
 
   createTransport(onAdmitted: (message: Message) => void): ClientTransport {
-    const admission = this.#admission;
+    const throttle = this.#throttle;
     const append = (message: Message): void => {
       this.#links.append(message);
       onAdmitted(message);
@@ -70,11 +70,11 @@ export class ThreadServers implements Servers {
     return {
       carriesAttachments: true,
       send: (messages) => {
-        for (const message of messages) admission.send(message, append, !isResumption(message.handler));
+        for (const message of messages) throttle.send(message, append, !isResumption(message.handler));
       },
-      withdraw: (message) => admission.withdraw(message),
-      flush: () => admission.flush(),
-      close: () => Promise.resolve(admission.flush()),
+      withdraw: (message) => throttle.withdraw(message),
+      flush: () => throttle.flush(),
+      close: () => (throttle.flush(), Promise.resolve()),
     };
   }
 
@@ -87,7 +87,7 @@ export class ThreadServers implements Servers {
   }
 
   async stop(): Promise<void> {
-    this.#admission.stop();
+    this.#throttle.stop();
     await this.shutdown.stop();
     await this.#ports?.close();
     this.#causes?.close();
@@ -123,7 +123,7 @@ export class ThreadServers implements Servers {
     this.#isFlushDue = true;
     nextTurn(() => {
       this.#isFlushDue = false;
-      this.#admission.flush();
+      this.#throttle.flush();
     });
   }
 }

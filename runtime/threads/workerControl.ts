@@ -11,13 +11,13 @@ import { findEmptyContext } from "../wire/asyncContext.ts";
 import type { Log } from "../wire/log.ts";
 import { noteActivity } from "./activity.ts";
 import { cacheStacks } from "./stackCache.ts";
-import type { Answers, ThreadData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
+import type { Answers, CommonData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 type LaterCommand = Exclude<WorkerCommand, "inspect" | "open">;
 
 export type WorkerActions = { readonly [C in LaterCommand]: () => Answers[C] | Promise<Answers[C]> };
 
-export class WorkerControl<System extends ThreadData> {
+export class WorkerControl<System extends CommonData> {
   readonly setup = (workerData as { readonly riven: WorkerSetup<System> }).riven;
   readonly main = parentPort as MessagePort;
   readonly log: Log = (line, level) => this.#report({ kind: "log", line, level });

@@ -6,19 +6,19 @@ import type { StartingValue } from "../state/constants/digests.ts";
 import type { Members } from "../system/layOut.ts";
 
 /** The data that each worker gets of a system, or of a plain service. */
-export interface ThreadData {
+export interface CommonData {
   readonly name: string;
   /** The Buffers among the arguments of constructors, which arrive as plain `Uint8Array`s. */
   readonly buffers: readonly Uint8Array[];
 }
 
-export interface PlainData extends ThreadData {
+export interface PlainData extends CommonData {
   /** The arguments of the constructor. */
   readonly configuration: readonly unknown[];
 }
 
 /** A system as data. Classes cannot cross threads, so each worker finds them in its own copy of the program. */
-export interface SystemData extends ThreadData {
+export interface SystemData extends CommonData {
   readonly checkOwnership: boolean;
   /** The nodes of each role, with their constructors' arguments. */
   readonly members: readonly (Omit<Members, "roleClass"> & { readonly role: string; readonly className: string })[];
@@ -30,7 +30,7 @@ export interface SystemData extends ThreadData {
 }
 
 /** A worker finds this in `workerData.riven`. */
-export interface WorkerSetup<System extends ThreadData = ThreadData> {
+export interface WorkerSetup<System extends CommonData = CommonData> {
   readonly system: System;
   /** The directory for durable state, which the main thread has locked. */
   readonly data: string | undefined;

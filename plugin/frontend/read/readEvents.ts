@@ -95,7 +95,8 @@ export function isIgnored(node: ts.Node, checker: ts.TypeChecker): boolean {
     return isIgnored(chained, checker);
   const isBranch = ts.isConditionalExpression(parent) && parent.condition !== node;
   const isLast = ts.isBinaryExpression(parent) && parent.right === node && PASSING.has(parent.operatorToken.kind);
-  const isPassedOn = isWrapper(parent) || ts.isAwaitExpression(parent) || isBranch || isLast;
+  const isWrapped = isWrapper(parent) || ts.isAwaitExpression(parent);
+  const isPassedOn = isWrapped || isBranch || isLast;
   return isPassedOn && isIgnored(parent, checker);
 }
 

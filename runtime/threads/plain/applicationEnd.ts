@@ -5,11 +5,11 @@ import { readReply, type Outcome } from "../../system/replies.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
 import { afterMicrotasks, CallerContext, inContextOf, inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
 import type { Log } from "../../wire/log.ts";
-import { Admission } from "../admission.ts";
 import type { Backlogs } from "../backlogs.ts";
 import { chargeOf, FrameLinks } from "../frameLinks.ts";
 import type { ServiceCall } from "../serviceMethods.ts";
 import { Shutdown } from "../shutdown.ts";
+import { Throttle } from "../throttle.ts";
 import type { Workers } from "../workers.ts";
 import { callEncoderOf } from "./callEncoder.ts";
 import type { DescribedMethod, KnownPath, PlainDescription } from "./describePlain.ts";
@@ -33,7 +33,7 @@ export class ApplicationEnd {
   readonly #threads: number;
   readonly #backlogs: Backlogs;
   readonly #links: FrameLinks<EntryWriter>;
-  readonly #admission: Admission<Call>;
+  readonly #throttle: Throttle<Call>;
   readonly #calls: PendingCalls;
   /** By thread, the calls that it has answered in its open turn. */
   readonly #answered: Call[][];
@@ -61,11 +61,11 @@ export class ApplicationEnd {
         if (workers.checkCode()) this.#receive(entries, 0, thread);
       },
     });
-    this.#admission = new Admission(this.#links, backlogs, workers.checkCode);
-    this.shutdown = new Shutdown(workers, this.#admission, options.log);
+    this.#throttle = new Throttle(this.#links, backlogs, workers.checkCode);
+    this.shutdown = new Shutdown(workers, this.#throttle, options.log);
     this.#calls = new PendingCalls({
       onBusy: (isBusy) => this.shutdown.onBusy(isBusy),
-      withdraw: (call) => void this.#admission.withdraw(call),
+      withdraw: (call) => void this.#throttle.withdraw(call),
     });
   }
 
@@ -81,7 +81,7 @@ export class ApplicationEnd {
         if (description.callsBack) call.context = new CallerContext();
         if (isTimed) call.time = process.uptime();
         this.#calls.add(call);
-        this.#admission.send(call, this.#append);
+        this.#throttle.send(call, this.#append);
         this.#flushLater();
       });
     return send;
@@ -90,7 +90,7 @@ export class ApplicationEnd {
   /** Rejects the pending calls, and all later ones. */
   close(reason: string, cause?: unknown): void {
     this.#closed ??= { reason, cause };
-    this.#admission.stop();
+    this.#throttle.stop();
     this.#calls.close(reason, cause);
   }
 
@@ -122,7 +122,7 @@ export class ApplicationEnd {
 
   readonly #flush = (): void => {
     this.#isFlushDue = false;
-    this.#admission.flush();
+    this.#throttle.flush();
     for (const charge of this.#charges) this.#backlogs.discharge(this.#threads, charge);
     this.#charges.length = 0;
   };

@@ -5,6 +5,7 @@ import type { ChangeWatch } from "../../state/constants/changeWatch.ts";
 import type { Outcome } from "../../system/replies.ts";
 import { bytesOf } from "../../wire/codec/block.ts";
 import { decodePayload } from "../../wire/codec/payloadDecoder.ts";
+import { isObject } from "../../wire/codec/plainData.ts";
 import type { DescribedMethod } from "./describePlain.ts";
 import { ANSWER, CALL, type Entry } from "./entries.ts";
 import type { EntryHandler } from "./entryQueue.ts";
@@ -107,6 +108,6 @@ export class CallRunner implements EntryHandler {
 
 /** A thenable, such as a query of a package, may call back twice, or throw. */
 function asPromise(value: unknown): Promise<unknown> | undefined {
-  const isThenable = typeof value === "object" && value !== null && "then" in value && typeof value.then === "function";
+  const isThenable = isObject(value) && "then" in value && typeof value.then === "function";
   return isThenable ? Promise.resolve(value) : undefined;
 }

@@ -136,7 +136,7 @@ function actionsOf({ control, queue, native, end, callbacks, runner }: Thread): 
     while (isWaiting() && performance.now() < limit);
   };
   return {
-    start: () => void callbacks.start(),
+    start: () => (callbacks.start(), undefined),
     finish: finishing(drain, () => native.listDue(), hasUnlistedWork),
     settle: () => undefined,
     stop() {

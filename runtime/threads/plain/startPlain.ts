@@ -58,7 +58,7 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
 
 function lifetimeOf(end: ApplicationEnd, data: DataDirectory | undefined, log: Log): Lifetime {
   const { workers, shutdown } = end;
-  const { promise: stopped, resolve, reject } = Promise.withResolvers<void>();
+  const { promise: stopped, resolve, reject } = Promise.withResolvers<undefined>();
   // A failure is logged, and an application that catches the errors of its calls need not await this too.
   stopped.catch(() => undefined);
   void workers.failed.then((error) => {
@@ -74,7 +74,7 @@ function lifetimeOf(end: ApplicationEnd, data: DataDirectory | undefined, log: L
     end.close(`${workers.name} has been stopped.`);
     await shutdown.stop();
     data?.release();
-    resolve();
+    resolve(undefined);
   };
   let stopping: Promise<void> | undefined;
   return { stop: () => (stopping ??= stop()), stopped };

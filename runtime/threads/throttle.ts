@@ -11,7 +11,7 @@ interface Links {
   flush(): number;
 }
 
-export class Admission<Item extends { readonly size: number }> {
+export class Throttle<Item extends { readonly size: number }> {
   readonly #links: Links;
   readonly #backlogs: Backlogs;
   readonly #mayFlush: () => boolean;

@@ -21,15 +21,15 @@ import { renderSummaries, summarize, type Round, type Summary } from "./summary.
  * The calls of each key in a turn, which lasts about half a second. The cost of a call depends on its place in the
  * script, so the contenders of a round make the same calls.
  */
-const TURNS: Readonly<Record<string, number>> = { json: 50, yjs: 750, pokemon: 50, orders: 4000 };
+const TURNS: Readonly<Record<string, number>> = { json: 50, yjs: 750, pokemon: 40, orders: 2000 };
 const SUBJECTS = Object.keys(TURNS);
 
 const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: { project: { type: "string" }, prepare: { type: "boolean" }, quick: { type: "boolean" } },
 });
-const WARM_UP_ROUNDS = options.quick ? 2 : 40;
-const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? (options.quick ? 3 : 41));
+const WARM_UP_ROUNDS = options.quick ? 2 : 20;
+const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? (options.quick ? 3 : 31));
 
 type Contenders = Readonly<Record<Kind, ChildProcess>>;
 

@@ -3,11 +3,12 @@ import { ts } from "ts-morph";
 import type { CopiedState, PartsByName, StateParts } from "../../../decorators/plainService.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { unwrapped } from "../syntax/references.ts";
-import { returnedBy } from "../syntax/walk.ts";
+import { nodesIn, returnedBy } from "../syntax/walk.ts";
 import { isScalar, membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
 import type { AbstractObject, SideEffect } from "./pointsTo/heap.ts";
+import { ANY_PACKAGE } from "./pointsTo/operations.ts";
 import { readAfterSend } from "./readAfterSend.ts";
 import { lastingAmong, retainedAt } from "./retainedState.ts";
 import { resultTypeOf, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
@@ -92,11 +93,27 @@ function inOperand(
 ): StateParts | undefined {
   const { open, methods } = facts.service;
   const code = ts.findAncestor(operand.parent, ts.isFunctionLike);
+  if (code !== undefined && isOnlyPassedOn(facts, code, operand)) return undefined;
   // The caller of a helper may store again what that has removed.
   const method = methods.values().find((own) => own === code);
   const retained = method ? retainedAt(facts, method, operand) : lastingAmong(facts, facts.valuesOf(operand));
   const parts = new PartSearch(facts, retained.union(read)).inExpression(operand);
   return parts && withoutPrimitives(parts, [open.checker.getTypeAtLocation(operand)], open.checker);
+}
+
+/**
+ * Tests for the only use of a parameter that only a package fills, as in `(bytes) => socket.send(bytes)`. One abstract
+ * object stands for all such values, so any that is stored would make it state. If the package keeps the value, a write to
+ * it breaks the promise of `isolated`.
+ */
+function isOnlyPassedOn(facts: ServiceFacts, code: ts.SignatureDeclaration, operand: ts.Expression): boolean {
+  const { variables } = facts.pointsTo;
+  const uses = (parameter: ts.ParameterDeclaration): readonly ts.Node[] =>
+    nodesIn(code).filter(
+      (node) => ts.isIdentifier(node) && node !== parameter.name && variables.meaningOf(node) === parameter,
+    );
+  const isOnlyUse = code.parameters.map(uses).some(([only, other]) => only === operand && other === undefined);
+  return isOnlyUse && facts.valuesOf(operand).every(({ name }) => name === ANY_PACKAGE);
 }
 
 /** Lists the events, or the methods of a handle, that a send may name. `null` stands for any. */

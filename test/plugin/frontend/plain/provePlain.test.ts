@@ -27,6 +27,15 @@ const DESCRIBED = {
       @Ask() entry(id: string) { return this.tags.get(id); }
       @Ask() copy(id: string) { return { ...this.tags.get(id) }; }`,
   }),
+  "passed.ts": sourceOf({
+    module: 'import { watch } from "./parser.js";',
+    options: '{ isolated: ["latest"] }',
+    members: `private latest = new Map<string, Uint8Array>();
+      @Ask() relay(id: string, send: (bytes: Uint8Array) => void): void { watch(id, (bytes) => send(bytes)); }
+      @Ask() keep(id: string, send: (bytes: Uint8Array) => void): void {
+        watch(id, (bytes) => { this.latest.set(id, bytes); send(bytes); });
+      }`,
+  }),
   "rest.ts": sourceOf({
     members: `private lists = new Map<string, string[]>();
       @Ask() put(id: string, ...items: string[]): string[] { const list = [...items]; this.lists.set(id, list); return list; }
@@ -171,7 +180,8 @@ beforeAll(() => {
       export const scores = new Scores(); export const scoring = sink(scores);`,
   };
   const unpromised = { "unpromised.ts": DESCRIBED["promised.ts"].replace('{ isolated: ["texts"] }', "") };
-  const parser = "export class Issue { line: number } export function parse(text: string): { issue: Issue | null };";
+  const parser = `export class Issue { line: number } export function parse(text: string): { issue: Issue | null };
+    export function watch(id: string, listener: (bytes: Uint8Array) => void): void;`;
   verdicts = proveAll({
     ...Object.fromEntries(files),
     "parser.d.ts": parser,
@@ -264,6 +274,10 @@ describe("the description of a service", () => {
 
   it("finds the state in the results of a service that cannot run plain", () => {
     expect(verdicts.get("rest.ts")).toMatchObject({ kind: "ineligible", state: { results: [["put", true]] } });
+  });
+
+  it("marks a package's value as state only if the service stores it", () => {
+    expect(proved("passed.ts").service.state?.handles?.map(({ member }) => member)).toEqual(["keep"]);
   });
 
   it("marks a result as state only if it stays there", () => {

@@ -153,13 +153,10 @@ export class ApplicationEnd {
   /** A call that spans keys ends with the last reply, because the events of each thread precede its reply. */
   #takeReply(entry: Entry, call: Call, thread: number): void {
     this.#answered[thread]?.push(call);
+    if (call.isSettled) return;
     if (call.thread !== ALL_THREADS || thread === 0)
       call.outcome = entry.start === entry.end ? NO_RESULT : readReply(call.method.reply, this.#options.address, entry);
-    if (--call.awaited > 0) return;
-    const { outcome = NO_RESULT } = call;
-    // A call that is kept for its context must not keep its result.
-    call.outcome = undefined;
-    this.#calls.settle(call, outcome);
+    if (--call.awaited === 0) this.#calls.settle(call, call.outcome ?? NO_RESULT);
   }
 
   #endTurn(thread: number): void {

@@ -60,6 +60,7 @@ export class EntryQueue {
   }
 
   push(entries: readonly Entry[], charge: number): void {
+    if (this.#handler === undefined) return;
     this.#frames.push({ entries, charge });
     this.depth += entries.length;
     if (this.#lookahead !== undefined) for (const entry of entries) this.#lookahead.push(entry);

@@ -6,7 +6,7 @@ import { OutcomeUnknown, type Outcome } from "../../system/replies.ts";
 import type { CallerContext } from "../../wire/asyncContext.ts";
 import type { ByteBlock, Encoded } from "../../wire/codec/block.ts";
 import type { DescribedMethod } from "./describePlain.ts";
-import { NO_CALL } from "./entries.ts";
+import { NO_CALL, NO_PAYLOAD } from "./entries.ts";
 
 /** The `thread` of a call that spans keys. */
 export const ALL_THREADS = -1;
@@ -33,11 +33,11 @@ export class Call implements Encoded, TimedCall, Settlers {
   constructor(
     readonly method: DescribedMethod,
     readonly thread: number,
-    readonly block: ByteBlock,
+    public block: ByteBlock,
     readonly start: number,
     readonly end: number,
-    readonly resolve: Settlers["resolve"],
-    readonly reject: Settlers["reject"],
+    public resolve: Settlers["resolve"],
+    public reject: Settlers["reject"],
   ) {}
 
   get size(): number {
@@ -46,6 +46,13 @@ export class Call implements Encoded, TimedCall, Settlers {
 
   get deadline(): number {
     return this.method.deadline;
+  }
+
+  /** A timer may keep a call for its context. That must keep neither its result, nor the block around its arguments. */
+  dropValues(): void {
+    this.block = NO_PAYLOAD.block;
+    this.resolve = this.reject = ignore;
+    this.outcome = this.site = undefined;
   }
 }
 
@@ -98,6 +105,7 @@ export class PendingCalls {
     this.#deadlines.delete(call);
     if ("error" in outcome) rejectAtCaller(outcome.error, call.site, call);
     else call.resolve(outcome.value);
+    call.dropValues();
   }
 
   /** Removes one of the holders of a call. */
@@ -122,6 +130,8 @@ export class PendingCalls {
     this.settle(call, { error: notSent(name, reason, cause) });
   }
 }
+
+function ignore(): void {}
 
 export function notSent(method: string, reason: string, cause?: unknown): NotSent {
   return new NotSent(`${method} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });

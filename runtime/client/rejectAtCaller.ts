@@ -11,7 +11,10 @@ export interface CallSite {
   readonly stack?: string;
 }
 
-export type Settlers = Pick<PromiseWithResolvers<unknown>, "resolve" | "reject">;
+export interface Settlers {
+  readonly resolve: (value: unknown) => void;
+  readonly reject: (error: unknown) => void;
+}
 
 /** Replaces the frames of an error, which are those of the transport, by the handler's, if known, and the caller's. */
 export function rejectAtCaller(error: unknown, recorded: CallSite | undefined, { resolve, reject }: Settlers): void {

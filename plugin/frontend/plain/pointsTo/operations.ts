@@ -147,7 +147,12 @@ export class Operations extends PointsToGraph {
       if (ts.isClassLike(callee.node)) return this.#initialise(callee, callee.node, call, phase);
       return this.invoke(callee.node, callee.scope, call, phase);
     }
-    if (callee.kind === "foreign") return this.callForeign(callee.name ?? "", call);
+    if (callee.kind === "foreign") {
+      const unread = (inner: AbstractCall): Values => this.callForeign(callee.name ?? "", inner);
+      // `pure(escape)` makes the same promise as `pure((text) => escape(text))`.
+      const entersPure = phase === "pure" && this.frame.phase !== "pure";
+      return entersPure ? this.#applyModel(callee, unread, call, phase) : unread(call);
+    }
     if (callee.kind !== "sink" && callee.kind !== "handle") return [];
     if (callee.kind === "sink") this.record("sink", node, [callee]);
     else this.send(callee, call);

@@ -714,6 +714,16 @@ export const MODULES: Cases = {
       'import MagicString from "magic-string"; const measure = pure((text: string) => new MagicString(text).length());',
     members: storing("measure(id)"),
   },
+  "a function that is not read, passed to `pure`": {
+    expected: "id",
+    module: 'import { getSystemErrorName } from "node:util"; const nameOf = pure(getSystemErrorName);',
+    members: storing("nameOf(-2).length"),
+  },
+  "such a function beside its `pure` form": {
+    expected: "RVN315",
+    module: 'import { getSystemErrorName } from "node:util"; const nameOf = pure(getSystemErrorName);',
+    members: storing("nameOf(-2).length + getSystemErrorName(-2).length"),
+  },
   "a property of the global object": { expected: "RVN315", members: storing("(globalThis as any).next()") },
   "a function that is chosen by chance": {
     expected: "RVN315",

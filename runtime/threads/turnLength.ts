@@ -7,7 +7,8 @@ import { performance } from "node:perf_hooks";
 import { LIMIT_BYTES } from "./backlogs.ts";
 
 const SHORTEST_MILLISECONDS = 1;
-const LONGEST_MILLISECONDS = 5;
+/** Only a queue that holds four times as much work reaches this, so it adds little to the wait that calls have anyway. */
+const LONGEST_MILLISECONDS = 25;
 const PART_OF_QUEUE = 1 / 4;
 
 /** Begins a turn. The result tests, after each message, whether the turn should end with this many still queued. */

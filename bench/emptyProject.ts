@@ -2,6 +2,21 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } fr
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
+/** For a project that compiles `src` to `dist`. */
+export const TSCONFIG = {
+  compilerOptions: {
+    target: "es2022",
+    module: "nodenext",
+    strict: true,
+    rewriteRelativeImportExtensions: true,
+    skipLibCheck: true,
+    types: ["node"],
+    rootDir: "src",
+    outDir: "dist",
+  },
+  include: ["src"],
+};
+
 /**
  * Creates a user's project with the built package installed, and returns its path. The folder is removed when the
  * process exits.

@@ -28,7 +28,7 @@ const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: { project: { type: "string" }, prepare: { type: "boolean" }, quick: { type: "boolean" } },
 });
-const WARM_UP_ROUNDS = options.quick ? 2 : 20;
+const WARM_UP_ROUNDS = options.quick ? 2 : 40;
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? (options.quick ? 3 : 31));
 
 type Contenders = Readonly<Record<Kind, ChildProcess>>;

@@ -6,27 +6,14 @@ import { execFileSync, fork, type ChildProcess } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { partitionOf } from "../../runtime/index.ts";
-import { createEmptyProject } from "../emptyProject.ts";
+import { createEmptyProject, TSCONFIG } from "../emptyProject.ts";
 import { KEYS, WORKERS, type Kind } from "./application/messages.ts";
 import { shardOf } from "./application/poolProtocol.ts";
 
 const PACKAGES = "bench/public/packages";
 const PROGRAMS = "dist/application";
 
-const CONFIGURATION = {
-  compilerOptions: {
-    target: "es2022",
-    lib: ["esnext"],
-    module: "nodenext",
-    strict: true,
-    rewriteRelativeImportExtensions: true,
-    skipLibCheck: true,
-    types: ["node"],
-    rootDir: "src",
-    outDir: "dist",
-  },
-  include: ["src"],
-};
+const CONFIGURATION = { ...TSCONFIG, compilerOptions: { ...TSCONFIG.compilerOptions, lib: ["esnext"] } };
 
 export class Project {
   readonly #folder: string;

@@ -5,22 +5,8 @@ import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { nodeOn } from "../../tools/performance/measure/cores.ts";
 import { answerOf } from "../answerOf.ts";
-import { createEmptyProject } from "../emptyProject.ts";
+import { createEmptyProject, TSCONFIG } from "../emptyProject.ts";
 import type { Kind, Load, Start, Window } from "./application/messages.ts";
-
-const CONFIGURATION = {
-  compilerOptions: {
-    target: "es2022",
-    module: "nodenext",
-    strict: true,
-    rewriteRelativeImportExtensions: true,
-    skipLibCheck: true,
-    types: ["node"],
-    rootDir: "src",
-    outDir: "dist",
-  },
-  include: ["src"],
-};
 
 type Form = "compiled" | "sources" | "registered";
 
@@ -48,7 +34,7 @@ export class Application {
     const filter = (path: string): boolean => !["rewritten", "tsconfig.json"].includes(basename(path));
     for (const folder of new Set([program, service, ...imports]))
       cpSync(folder, join(this.#project, "src", folder), { recursive: true, filter });
-    writeFileSync(join(this.#project, "tsconfig.json"), JSON.stringify(CONFIGURATION));
+    writeFileSync(join(this.#project, "tsconfig.json"), JSON.stringify(TSCONFIG));
   }
 
   /** Runs `riven build`, and then `tsc`. */

@@ -11,7 +11,7 @@ export const IN_FLIGHT_PER_KEY = 4;
 /** Asks for a transcript of each key's script, or for the time of some calls of each key. */
 export type Request = "check" | { readonly calls: number };
 
-/** What a key has produced, as JSON. The lists are separate, because a direct call emits before it can be awaited. */
+/** The output of a key, as JSON. The lists are separate, because a direct call emits before it can be awaited. */
 export interface Transcript {
   readonly replies: string[];
   readonly events: string[];

@@ -1,5 +1,5 @@
 /**
- * What the two ends of the pool agree on. A batch is one flat array, which is cheaper to clone than an array of
+ * The messages between the two ends of the pool. A batch is one flat array, which is cheaper to clone than an array of
  * records. Calls take three elements each: id, method and arguments. So do outputs: tag, id and value.
  */
 import { WORKERS } from "./messages.ts";

@@ -62,6 +62,7 @@ function routerOf(
     ({ name, holdsInstances }) => holdsInstances === true && rootsOf(key).includes(name),
   );
   const valuesOf = ({ payload }: WrittenPayload): unknown => {
+    if (packed.length === 0) return payload;
     const values = { ...(payload as Record<string, unknown>) };
     for (const { name } of packed) values[name] = packing.unpack(values[name] as Uint8Array);
     return values;
@@ -70,11 +71,8 @@ function routerOf(
   return (written) => {
     // Most keys are one property, which the outline has. Completing that would take a fifth of the call's time.
     const found = followPath(written.outline ?? written.payload, path);
-    const isFound = typeof found === "string" || typeof found === "number";
-    return partitionOf(
-      isFound ? String(found) : evaluateKey(key, packed.length > 0 ? valuesOf(written) : written.payload),
-      threads,
-    );
+    if (typeof found === "string" || typeof found === "number") return partitionOf(String(found), threads);
+    return partitionOf(evaluateKey(key, valuesOf(written)), threads);
   };
 }
 

@@ -1,4 +1,4 @@
-/** What the thread of a plain service sends: replies, events, the calls of handles, and the parts of calls that span keys. */
+/** A worker's end of a plain service. It sends replies, events, the calls of handles, and the parts of calls that span keys. */
 import type { CallbackLink } from "../../parts/callbacks/callbacks.ts";
 import type { ObjectUse } from "../../system/applicationPort.ts";
 import { framesOf } from "../../system/errors.ts";

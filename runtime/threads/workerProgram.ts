@@ -55,10 +55,10 @@ export interface ProgramJob {
 const PROGRAM_FILE = "worker.mjs";
 
 /**
- * The compiler keeps nearly all that it parses, so a small young generation would only be copied many times. It also
+ * The compiler keeps nearly all that it parses, so a small heap would only be copied and marked many times. It also
  * ends before V8's top tier has repaid the CPU time that it takes.
  */
-const V8_FLAGS = ["--min-semi-space-size=32", "--no-turbofan"];
+const V8_FLAGS = ["--min-semi-space-size=32", "--initial-old-space-size=256", "--no-turbofan"];
 
 export interface WorkerProgram {
   readonly module: string | ProgramInMemory;

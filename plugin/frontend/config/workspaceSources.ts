@@ -9,7 +9,7 @@ import { readPackage } from "../../loader/packageOf.ts";
 import { cached } from "../../model/lookUp.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 
-const DECLARATIONS = /\.d\.[cm]?ts$/;
+export const DECLARATIONS = /\.d\.[cm]?ts$/;
 
 /** Extends a host, which follows the link from `node_modules` to a package, so that it arrives at the source. */
 export function withWorkspaceSources<Host extends ts.ModuleResolutionHost>(host: Host): Host {

@@ -21,6 +21,7 @@ import {
   seemsToDeclareRole,
   variantsOf,
 } from "../config/protocolFolder.ts";
+import { DECLARATIONS } from "../config/workspaceSources.ts";
 import { spanOfOffsets, startOfFile } from "../syntax/source/spanOf.ts";
 import { findMissingImport } from "./missingImport.ts";
 import type { OpenProject } from "./project.ts";
@@ -249,7 +250,7 @@ export function readConfig(
  * they are imported.
  */
 function isAmbient(path: string): boolean {
-  const text = /\.d\.[cm]?ts$/.test(path) ? ts.sys.readFile(path) : undefined;
+  const text = DECLARATIONS.test(path) ? ts.sys.readFile(path) : undefined;
   if (text === undefined) return false;
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
   return !ts.isExternalModule(file) || file.statements.some(ts.isModuleDeclaration);

@@ -6,7 +6,7 @@ import { posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
-import { withWorkspaceSources } from "../config/workspaceSources.ts";
+import { DECLARATIONS, withWorkspaceSources } from "../config/workspaceSources.ts";
 import { openProgram, type ProtocolLocation } from "./openProgram.ts";
 import type { OpenProject } from "./project.ts";
 
@@ -130,7 +130,7 @@ export class Workspace {
     if (this.#files.has(path)) return this.#files.get(path);
     const text = this.#read(path);
     if (text === undefined) return undefined;
-    const file = path.endsWith(".d.ts") ? parseDeclarations(path, text, how) : parse(path, text, how, true);
+    const file = DECLARATIONS.test(path) ? parseDeclarations(path, text, how) : parse(path, text, how, true);
     this.#files.set(path, file);
     return file;
   }

@@ -201,7 +201,7 @@ export { locateField, memberOf, partOf } from "./wire/routing/fieldPaths.ts";
 export { NodeReference, sendPayload } from "./system/references.ts";
 export { GATHERED, holdsOneProcess, PREPARED_FILE, requireWholeSystem } from "./parts/durable/storage/processFile.ts";
 export { callPort, isPort } from "./parts/async/ports.ts";
-export { copyPayload } from "./wire/codec/messageCodec.ts";
+export { copyPayload } from "./wire/codec/copyPayload.ts";
 export { describeResult, describeValues } from "./ahead/describeValues.ts";
 export { availableCores } from "./host/availableCores.ts";
 export { embedOnThreads } from "./threads/startThreads.ts";

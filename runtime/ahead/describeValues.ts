@@ -2,7 +2,7 @@
 import { TYPED_ARRAYS } from "../../decorators/constants.ts";
 import type { KeyObject } from "node:crypto";
 import { isKeyObject, isProxy } from "node:util/types";
-import { copyPayload } from "../wire/codec/messageCodec.ts";
+import { copyPayload } from "../wire/codec/copyPayload.ts";
 import { digestOf } from "../state/constants/digests.ts";
 import { isFrozenDate } from "../wire/codec/dates.ts";
 import { anyOverlap, bytesOf } from "../wire/codec/typedArrays.ts";

@@ -18,18 +18,18 @@ export interface Settlers {
 
 /** Replaces the frames of an error, which are those of the transport, by the handler's, if known, and the caller's. */
 export function rejectAtCaller(error: unknown, recorded: CallSite | undefined, { resolve, reject }: Settlers): void {
-  const rethrow = (): never => {
-    if (!(error instanceof Error)) throw error;
+  const restack = (): void => {
+    if (!(error instanceof Error)) return reject(error);
     const site = recorded ?? {};
-    if (recorded === undefined) Error.captureStackTrace(site, rethrow);
+    if (recorded === undefined) Error.captureStackTrace(site, restack);
     const head = `${String(error)}${remoteFrames.get(error) ?? ""}`;
     const set = (value: unknown): void =>
       void Reflect.defineProperty(error, "stack", { value, writable: true, configurable: true });
     // Formatting the frames takes longer than the call, and most callers only test the error.
     const get = (): string => String(site.stack).replace(/.*/, () => head);
     Reflect.defineProperty(error, "stack", { get, set, configurable: true });
-    throw error;
+    reject(error);
   };
   // Within a reaction, V8 follows `resolve` to the call's promise, and adds a frame for each function that awaits it.
-  Promise.resolve().then(rethrow).then(resolve, reject);
+  Promise.resolve().then(restack).then(resolve, reject);
 }

@@ -72,7 +72,7 @@ interface Sender {
 const ANY_SENDER: Sender = { rules: UNRESTRICTED, hides: () => false };
 
 /** Tests for a thrown object of which a copy without its class could show more than a serialiser shows of the original. */
-function hidesProperties(thrown: unknown, { rules, hides }: Sender): boolean {
+export function hidesProperties(thrown: unknown, { rules, hides } = ANY_SENDER): boolean {
   if (!isObject(thrown)) return false;
   const prototype = classOf(thrown);
   if (hasToJson(thrown) || hiddenNames.has(thrown)) return true;
@@ -156,11 +156,6 @@ export function copyOfError(data: unknown, prototype: object = Error.prototype):
   return Object.setPrototypeOf(error, prototype) as Error;
 }
 
-/** Selects the data of an error for a receiver that cannot restore its class. */
-export function visibleDataOf(error: unknown, sender = ANY_SENDER): object {
-  return hidesProperties(error, sender) ? describeError(error) : dataOfError(error);
-}
-
 /** A rejection must fit into a message, whatever the error holds. */
 const MAX_DATA_BYTES = 1024 * 1024;
 
@@ -209,20 +204,19 @@ const LONGEST_TEXT = 10_000;
 
 /** Reads the name, the message and the codes of an error, which may be inherited or computed. It never throws. */
 export function describeError(error: unknown): { readonly name: string; readonly message: string } {
-  const read = (key: string, unreadable?: string): unknown => readProperty(error, key, unreadable);
-  const [name, message] = [read("name"), read("message", "The message of this error cannot be read.")];
-  const textOf = (text: unknown, otherwise: string): string =>
-    (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
-  const codes = ERROR_CODES.flatMap((key): readonly (readonly [string, unknown])[] => {
-    const code = read(key);
-    if (typeof code === "string") return [[key, textOf(code, "")]];
-    return Number.isFinite(code) ? [[key, code]] : [];
-  });
-  return {
-    name: textOf(name, "Error"),
-    message: textOf(message, Object(error) === error ? "" : String(error)),
-    ...Object.fromEntries(codes),
-  };
+  const name = textOf(readProperty(error, "name"), "Error");
+  const message = readProperty(error, "message", "The message of this error cannot be read.");
+  const described = { name, message: textOf(message, Object(error) === error ? "" : String(error)) };
+  for (const key of ERROR_CODES) {
+    const code = readProperty(error, key);
+    if (typeof code === "string") Reflect.set(described, key, textOf(code, ""));
+    else if (Number.isFinite(code)) Reflect.set(described, key, code);
+  }
+  return described;
+}
+
+function textOf(text: unknown, otherwise: string): string {
+  return (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
 }
 
 function readProperty(error: unknown, key: string, unreadable?: string): unknown {

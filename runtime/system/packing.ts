@@ -37,6 +37,12 @@ type Unknown = "refuse" | "omit" | "flatten";
 /** A record that stands for an instance, the index of its class, and the properties that are not enumerable. */
 type Instance = readonly [record: object, classIndex: number, hidden: readonly string[]];
 
+/** An error that holds only primitives: the index of its class, and its properties in their order. */
+type FlatError = readonly [classIndex: number, properties: readonly Property[]];
+type Property = readonly [name: string, value: unknown, isEnumerable: boolean];
+
+export type PackedError = FlatError | Uint8Array;
+
 const NO_PROTOTYPE = -1;
 
 export class Packing {
@@ -109,15 +115,15 @@ export class Packing {
       return to;
     };
     const copyError = (error: Error, record: object): object => {
-      const [index, hidden, properties] = this.#describe(error);
-      instances.push([record, index, hidden]);
+      const [index, properties] = this.#describe(error);
+      instances.push([record, index, properties.flatMap(([name, , isEnumerable]) => (isEnumerable ? [] : name))]);
       for (const [name, value] of properties) {
         const part = copy(value, "omit");
         if (part !== undefined || value === undefined) define(record, name, part, true);
       }
       return record;
     };
-    return serialize([copy(this.isHosted ? (ambient.plainView?.(root) ?? root) : root, unknown), instances]);
+    return serialize([copy(this.#plain(root), unknown), instances]);
   }
 
   unpack(packed: Uint8Array): unknown {
@@ -127,26 +133,46 @@ export class Packing {
     for (const [record, index, hidden] of instances) {
       Object.setPrototypeOf(record, this.#prototypes[index] ?? null);
       for (const name of hidden) Object.defineProperty(record, name, { enumerable: false });
-      if (hidden.includes("stack")) errors.set(record, asNativeError(record));
+      if (hidden.includes("stack")) errors.set(record, createError(Reflect.getPrototypeOf(record)));
     }
     return errors.size === 0 ? root : substitute(root, errors);
   }
 
+  /** Most errors are flat, and the codec carries those in a fraction of the time that V8's serialiser takes. */
+  packError(error: Error): PackedError {
+    const flat = this.#describe(this.#plain(error) as Error);
+    return flat[1].some(([, value]) => Object(value) === value || typeof value === "symbol") ? this.pack(error) : flat;
+  }
+
+  unpackError(packed: PackedError): Error {
+    if (ArrayBuffer.isView(packed)) return this.unpack(packed) as Error;
+    const [index, properties] = packed;
+    const error = createError(this.#prototypes[index] ?? null);
+    for (const [name, value, isEnumerable] of properties) define(error, name, value, isEnumerable);
+    return error;
+  }
+
+  #plain(value: unknown): unknown {
+    return this.isHosted ? (ambient.plainView?.(value) ?? value) : value;
+  }
+
   /** Finds the nearest known class of an error, and its data. Only its own class can know which of that may be shown. */
-  #describe(error: Error): readonly [classIndex: number, hidden: readonly string[], Map<string, unknown>] {
+  #describe(error: Error): FlatError {
     const own = Reflect.getPrototypeOf(error) ?? Error.prototype;
     let known: object | null = own;
     while (known !== null && !this.#indexes.has(known)) known = Reflect.getPrototypeOf(known);
     const described = describeError(error);
-    const properties = new Map<string, unknown>(Object.entries({ ...described, stack: error.stack }));
+    const properties = new Map<string, unknown>(Object.entries(described)).set("stack", error.stack);
     const runsGetters = !this.isHosted || this.#ofPackages.has(own);
-    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(error)))
-      if (!name.startsWith(HIDDEN) && (runsGetters || "value" in property))
+    for (const name of Object.getOwnPropertyNames(error))
+      if (!name.startsWith(HIDDEN) && (runsGetters || "value" in (Object.getOwnPropertyDescriptor(error, name) ?? {})))
         properties.set(name, Reflect.get(error, name));
     const showsData = known === own || !(hasToJson(error) || this.#tests.hides(own));
-    const enumerable = new Set(Object.keys(error).filter((name) => name !== "stack"));
-    const isShown = (name: string): boolean => enumerable.has(name) && (showsData || name in described);
-    return [this.#indexes.get(known) ?? 0, [...properties.keys()].filter((name) => !isShown(name)), properties];
+    const isShown = (name: string): boolean =>
+      name !== "stack" && Object.prototype.propertyIsEnumerable.call(error, name) && (showsData || name in described);
+    const listed: Property[] = [];
+    for (const [name, value] of properties) listed.push([name, value, isShown(name)]);
+    return [this.#indexes.get(known) ?? 0, listed];
   }
 
   #isNeededWithin(object: object, visited: Visited, depth: number): boolean {
@@ -222,13 +248,13 @@ function define(target: object, name: string, value: unknown, enumerable: boolea
 }
 
 /** `Error.isError` and Node's printing recognise only what an error's constructor has created. */
-function asNativeError(record: object): object {
+function createError(prototype: object | null): Error {
   const { stackTraceLimit } = Error;
   // The copy brings its stack, and recording another would take longer than the rest of the call.
   Reflect.set(Error, "stackTraceLimit", 0);
   const error = new Error();
   Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
-  return Object.setPrototypeOf(error, Reflect.getPrototypeOf(record)) as object;
+  return Object.setPrototypeOf(error, prototype) as Error;
 }
 
 /** Replaces some objects of a graph, and gives each replacement the properties of its original. */

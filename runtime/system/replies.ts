@@ -7,8 +7,9 @@
  * For a known id, the reply is `{ value: 10 }`. For another it has no number, so a role that has asked gets a
  * `TypeError` instead: the analysis of its code has relied on the declared type.
  */
-import { describeError, errorClassesOf, errorOfRejection, rejectionOf, remoteFrames } from "./errors.ts";
+import { describeError, errorOfRejection, rejectionOf, remoteFrames } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
+import type { PackedError } from "./packing.ts";
 import { targetOf, type ReferencedNode } from "./targets.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
@@ -96,7 +97,7 @@ export function readReply(
       return { error: new OutcomeUnknown(`The reply of ${printLogical(from)} to ${message} was dropped: ${lost}.`) };
     if (packed !== undefined && packing !== undefined) return { value: packing.unpack(packed as Uint8Array) };
     if (whole !== undefined && packing !== undefined) {
-      const copy = packing.unpack(whole as Uint8Array) as Error;
+      const copy = packing.unpackError(whole as PackedError);
       if (typeof frames === "string") remoteFrames.set(copy, frames);
       return { error: copy };
     }
@@ -137,17 +138,16 @@ export function encodeReply(format: ReplyFormat, outcome: Outcome, attaches: boo
 }
 
 function encodeRejection(ask: ReplyFormat, error: unknown, frames: string | undefined): Uint8Array {
-  const whole = error instanceof Error ? packWhole(error, ask) : undefined;
-  return encodePayload({
-    ...(whole ? { whole } : rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask)),
-    ...(frames !== undefined && { frames }),
-  });
+  const whole = error instanceof Error ? encodeWhole(error, ask, frames) : undefined;
+  if (whole !== undefined) return whole;
+  const rejection = rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask);
+  return encodePayload({ ...rejection, ...(frames !== undefined && { frames }) });
 }
 
 /** Returns undefined if the error is too large, or one of its getters throws. Its plain data is then sent as elsewhere. */
-function packWhole(error: Error, { packing }: ReplyFormat): Uint8Array | undefined {
+function encodeWhole(error: Error, { packing }: ReplyFormat, frames: string | undefined): Uint8Array | undefined {
   try {
-    const whole = packing?.pack(error);
+    const whole = packing && encodePayload({ whole: packing.packError(error), frames });
     return whole !== undefined && whole.length <= MAX_PAYLOAD_BYTES / 2 ? whole : undefined;
   } catch {
     return undefined;
@@ -168,16 +168,6 @@ function encodeValue(ask: ReplyFormat, outcome: { readonly value: unknown }, att
 }
 
 /** The text omits the size, because a partition knows only that of its own fragment. */
-function oversizedReply(): RangeError {
+export function oversizedReply(): RangeError {
   return new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);
-}
-
-/** Returns the payload that stands for a reply whose fragments together are too large. */
-export function encodeOversizedReply(): Uint8Array {
-  return encodePayload(rejectionOf(oversizedReply(), errorClassesOf([], [])));
-}
-
-/** Returns the payload that stands for a reply whose fragments were dropped. Its request fails with `OutcomeUnknown`. */
-export function encodeLostReply(reason: string): Uint8Array {
-  return encodePayload({ lost: reason });
 }

@@ -16,7 +16,7 @@ import { replyTo, type Request } from "../../system/replies.ts";
 import { PORT_NODE } from "../../system/systemNodes.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../../wire/address.ts";
 import { inContextOf } from "../../wire/asyncContext.ts";
-import { copyPayload } from "../../wire/codec/messageCodec.ts";
+import { copyPayload } from "../../wire/codec/copyPayload.ts";
 import { decodePayload } from "../../wire/codec/payloadDecoder.ts";
 import type { Message } from "../../wire/message.ts";
 import { argumentListOf } from "../../system/argumentLists.ts";

@@ -5,7 +5,7 @@
 import { createServer, type Socket } from "node:net";
 import type { ApplicationClient } from "../../client/client.ts";
 import type { PendingCall } from "../../client/pendingCall.ts";
-import { describeError, visibleDataOf } from "../../system/errors.ts";
+import { dataOfError, describeError, hidesProperties } from "../../system/errors.ts";
 import { OutcomeUnknown, type Outcome } from "../../system/replies.ts";
 import { printLogical, type LogicalAddress } from "../../wire/address.ts";
 import type { Clients } from "../process/clients.ts";
@@ -133,5 +133,6 @@ function resultOf({ route, hasLeft }: PendingCall, outcome: Outcome): object {
   if ("value" in outcome) return { reply: toTaggedJson(outcome.value) };
   // To a client, a rejection of any other name means that the handler has thrown.
   const error = hasLeft ? outcome.error : new OutcomeUnknown(describeError(outcome.error).message);
-  return { rejection: toTaggedJson(visibleDataOf(error, route.ask)) };
+  // Such a client cannot restore the class that hides the data.
+  return { rejection: toTaggedJson(hidesProperties(error, route.ask) ? describeError(error) : dataOfError(error)) };
 }

@@ -2,7 +2,8 @@
 import type { CallbackLink } from "../../parts/callbacks/callbacks.ts";
 import type { ObjectUse } from "../../system/applicationPort.ts";
 import { framesOf } from "../../system/errors.ts";
-import { encodeLostReply, readReply, type Outcome } from "../../system/replies.ts";
+import { readReply, type Outcome } from "../../system/replies.ts";
+import { encodeLostReply } from "../../system/substituteReplies.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
 import { encodedOf, type Encoded } from "../../wire/codec/block.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";

@@ -12,8 +12,8 @@ import { generateWriter, writeUnexpected, type PayloadWriter } from "./generateW
 import { Learner } from "./learner.ts";
 import { completed } from "./outline.ts";
 import { anticipate, begin, finish, out } from "./output.ts";
-import { configure, decodeWritable, whole } from "./payloadDecoder.ts";
-import { encodePayload, explained } from "./payloadEncoder.ts";
+import { configure, whole } from "./payloadDecoder.ts";
+import { explained } from "./payloadEncoder.ts";
 import { PayloadError } from "./payloadError.ts";
 import type { PayloadRules } from "./payloadRules.ts";
 import { HEADROOM } from "./plainData.ts";
@@ -65,7 +65,7 @@ export class MessageCodec {
   /**
    * Encodes a payload. The result is valid until the next write, but its bytes are never overwritten.
    *
-   * @throws PayloadError or PayloadTooLarge, like {@link encodePayload}.
+   * @throws PayloadError or PayloadTooLarge, like `encodePayload`.
    */
   write(value: unknown, rules: PayloadRules): Encoded {
     const { layout, hasRepeats } = this.#learner;
@@ -204,9 +204,4 @@ class OutlinedPayload {
   #decode(): unknown {
     return (this.#decoded ??= this.#codec.read(forInspection(this.encoded), false));
   }
-}
-
-/** Returns the writable copy that a receiver would get. Unlike `structuredClone`, it keeps a `Buffer`. */
-export function copyPayload(payload: unknown): unknown {
-  return decodeWritable(encodePayload(payload));
 }

@@ -8,7 +8,7 @@ import type { Role } from "../../../plugin/model/protocol.ts";
 import { DurableState } from "../../../runtime/parts/durable/durability/durableState.ts";
 import { FieldSlot } from "../../../runtime/state/changes.ts";
 import { plainView } from "../../../runtime/state/plainView.ts";
-import { copyPayload } from "../../../runtime/wire/codec/messageCodec.ts";
+import { copyPayload } from "../../../runtime/wire/codec/copyPayload.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { printGraph } from "../../support/printGraph.ts";

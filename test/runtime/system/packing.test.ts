@@ -1,4 +1,5 @@
-import { Packing } from "../../../runtime/system/packing.ts";
+import { Packing, type PackedError } from "../../../runtime/system/packing.ts";
+import { copyPayload } from "../../../runtime/wire/codec/copyPayload.ts";
 
 class Money {
   constructor(readonly cents: number) {}
@@ -63,6 +64,25 @@ it("copies an error with its hidden properties and its cycle of causes, but not 
   expect([copy.message, Object.keys(copy), cause.cause === copy]).toEqual(["outer", ["code", "cause"], true]);
   expect([...(Reflect.get(copy, "marks") as typeof marks).traits]).toEqual(["known"]);
 });
+
+it.each([
+  ["a flat error", Object.assign(new Known("flat"), { code: 7, hint: undefined, ratio: NaN, id: 1n })],
+  ["a hidden cause and a key called __proto__", withProto(new RangeError("flat", { cause: "text" }))],
+  ["an error with an object", new AggregateError([new Known("inner")], "outer")],
+])("sends %s through the codec as it would pack it", (_, error) => {
+  const describe = (copy: Error): unknown[] => [
+    Reflect.getPrototypeOf(copy),
+    Error.isError(copy),
+    Object.entries(Object.getOwnPropertyDescriptors(copy)),
+  ];
+  const packed = packing.packError(error);
+  expect(Array.isArray(packed)).toBe(!(error instanceof AggregateError));
+  expect(describe(packing.unpackError(copyPayload(packed) as PackedError))).toEqual(describe(copyOf(error)));
+});
+
+function withProto(error: Error): Error {
+  return Object.defineProperty(error, "__proto__", { value: 1, enumerable: true });
+}
 
 it("shows no data of an unknown class that chooses what a serialiser sees", () => {
   class Denied extends Known {

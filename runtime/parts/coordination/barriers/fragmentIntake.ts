@@ -1,6 +1,6 @@
 /** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
 import type { ChannelCounters, ChannelsOptions } from "../../../host/interfaces/coordinationPart.ts";
-import { encodeLostReply, encodeOversizedReply } from "../../../system/replies.ts";
+import { encodeLostReply, encodeOversizedReply } from "../../../system/substituteReplies.ts";
 import { PayloadTooLarge } from "../../../wire/codec/payloadError.ts";
 import type { Message } from "../../../wire/message.ts";
 import { printInstance, printLogical } from "../../../wire/address.ts";

@@ -7,7 +7,7 @@ import { rawOf } from "../../../state/membraneViews.ts";
 import { NodeReference } from "../../../system/references.ts";
 import type { LogicalAddress } from "../../../wire/address.ts";
 import { isDate } from "../../../wire/codec/dates.ts";
-import { copyPayload } from "../../../wire/codec/messageCodec.ts";
+import { copyPayload } from "../../../wire/codec/copyPayload.ts";
 import { encodePayload } from "../../../wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf, isObject } from "../../../wire/codec/plainData.ts";
 import { bytesOf } from "../../../wire/codec/typedArrays.ts";

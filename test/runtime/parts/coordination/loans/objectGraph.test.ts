@@ -2,7 +2,7 @@ import { inspect } from "node:util";
 import * as fc from "fast-check";
 import { applyChanges, Copy, pack, type Graph } from "../../../../../runtime/parts/coordination/loans/objectGraph.ts";
 import { createMembrane } from "../../../../support/observedHost.ts";
-import { copyPayload } from "../../../../../runtime/wire/codec/messageCodec.ts";
+import { copyPayload } from "../../../../../runtime/wire/codec/copyPayload.ts";
 
 const NAMES = { classes: new Map(), findNode: undefined };
 

@@ -85,7 +85,7 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
   const guess = existsSync(previous) && availableParallelism() > 1 ? readFileSync(previous, "utf8") : undefined;
   await using early =
     guess === undefined ? undefined : linkEarly(modules, { outfile, conditions, overlay: { [plain.module]: guess } });
-  const proved = (await import("./buildService.ts")).proveService(first, name);
+  const proved = (await import("./proveService.ts")).proveService(first, name);
   if (proved === undefined) return false;
   const { module, commonjs, inputs } = proved;
   return await cacheWorker(modules, {
@@ -99,7 +99,7 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
 
 /** Loads the compiler only if no build has checked the application as it is now. */
 async function requireSharedSettings(folder: string, service?: string): Promise<void> {
-  if (!isChecked(folder)) (await import("./buildService.ts")).requireSharedSettings(folder, service);
+  if (!isChecked(folder)) (await import("./proveService.ts")).requireSharedSettings(folder, service);
 }
 
 function listsAsPlain(module: string, service: string): boolean {

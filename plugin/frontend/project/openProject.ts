@@ -1,5 +1,6 @@
 /** Opens the sources of a protocol on disk. Problems in the user's project produce diagnostics, not exceptions. */
 import { existsSync, readdirSync, statSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { basename, dirname, join, resolve } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
 import { names } from "../../analysis/quote.ts";
@@ -8,6 +9,7 @@ import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { readText } from "../../diagnostics/sourceFiles.ts";
 import type { Span } from "../../model/span.ts";
+import { specifiersIn } from "../../loader/findSources.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { nearestConfig } from "../config/nearestConfig.ts";
 import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
@@ -66,9 +68,7 @@ export function openProject(folder: string): OpenResult {
   const absolute = resolve(folder);
   const located = locateProtocol(absolute, folder);
   if ("diagnostics" in located) return located;
-  const lean = load(absolute, { ...located, options: withoutHostTypes(located.options) });
-  const project = isSelfContained(lean) ? lean : load(absolute, located);
-  return refuseWithoutRole(project, folder);
+  return refuseWithoutRole(loadLean(absolute, located) ?? load(absolute, located), folder);
 }
 
 /**
@@ -79,8 +79,8 @@ export function openForNode(folder: string): OpenProject | undefined {
   const absolute = resolve(folder);
   const located = locateProtocol(absolute, folder);
   if ("diagnostics" in located || !hasBrowserTypes(located.options)) return undefined;
-  const lean = load(absolute, { ...located, options: withoutHostTypes(located.options) });
-  if (isSelfContained(lean)) return lean;
+  const lean = loadLean(absolute, located);
+  if (lean !== undefined) return lean;
   const project = load(absolute, { ...located, options: withoutBrowserTypes(located.options) });
   return lacksDeclaration(project) ? undefined : project;
 }
@@ -164,6 +164,13 @@ export function refuseWithoutRole(project: OpenProject, folder: string): OpenRes
 function load(folder: string, { root, files, ambient, options }: LocatedProtocol): OpenProject {
   const plan = findModule(folder, PLAN_FILE);
   return new Workspace(options).open({ root, folder, files, plan }, ambient);
+}
+
+/** Returns undefined if the protocol needs the types of its host. An import of Node's modules shows that at once. */
+function loadLean(folder: string, located: LocatedProtocol): OpenProject | undefined {
+  if (located.files.some((file) => specifiersIn(ts.sys.readFile(file) ?? "").some(isBuiltin))) return undefined;
+  const lean = load(folder, { ...located, options: withoutHostTypes(located.options) });
+  return isSelfContained(lean) ? lean : undefined;
 }
 
 /** Tests whether a folder seems to hold a protocol or a service. */

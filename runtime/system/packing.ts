@@ -168,8 +168,8 @@ export class Packing {
       if (!name.startsWith(HIDDEN) && (runsGetters || "value" in (Object.getOwnPropertyDescriptor(error, name) ?? {})))
         properties.set(name, Reflect.get(error, name));
     const showsData = known === own || !(hasToJson(error) || this.#tests.hides(own));
-    const isShown = (name: string): boolean =>
-      name !== "stack" && Object.prototype.propertyIsEnumerable.call(error, name) && (showsData || name in described);
+    const isListed = (name: string): boolean => name !== "stack" && {}.propertyIsEnumerable.call(error, name);
+    const isShown = (name: string): boolean => isListed(name) && (showsData || name in described);
     const listed: Property[] = [];
     for (const [name, value] of properties) listed.push([name, value, isShown(name)]);
     return [this.#indexes.get(known) ?? 0, listed];

@@ -206,10 +206,15 @@ export class ComponentHost extends HostAssembly {
     for (const handler of this.#startHandlers(recovers)) this.fire(handler);
   }
 
-  /** Runs a periodic, start or recovery handler. */
-  fire(handler: string): void {
-    this.#run(handler);
+  /**
+   * Runs a periodic, start or recovery handler.
+   *
+   * @returns for a driver, the id of a completed operation.
+   */
+  fire(handler: string): unknown {
+    const result = this.#run(handler);
     this.#advanceRounds();
+    return result;
   }
 
   /**

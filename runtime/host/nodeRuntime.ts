@@ -188,7 +188,8 @@ export class NodeRuntime implements Backlog {
   tick(host: ComponentHost, handler: string): void {
     if (this.#coordination?.isBlocked(host) === true) return;
     this.#countsOf(handler).activations++;
-    host.fire(handler);
+    const result = host.fire(handler);
+    if (result !== undefined) this.#options.onResult?.(host, result);
   }
 
   /** Lets a one-shot timer expire now. */

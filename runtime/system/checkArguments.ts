@@ -40,8 +40,13 @@ export function checkMembers(
 
 function checkDriver(driver: RoleClass, role: string, schema: ProtocolSchema | undefined): void {
   const methods = triggersOf(driver);
-  const missing = Object.keys(roleSchemaOf(schema, role)?.handlers ?? {}).find((handler) => !methods.has(handler));
+  const messages = Object.keys(roleSchemaOf(schema, role)?.handlers ?? {});
+  const missing = messages.find((handler) => methods.get(handler)?.kind !== "message");
   if (missing === undefined) return;
+  if (methods.has(missing))
+    throw new Error(
+      `The method ${missing} of the driver ${driver.name} receives a message of ${role}, so it cannot also be a timer or a start handler. Move its decorator to another method.`,
+    );
   throw new Error(
     `The driver ${driver.name} has no method ${missing}, which ${role} declares. Implement it in a class that extends ${role}.`,
   );

@@ -4,7 +4,6 @@ import { total } from "../collections.ts";
 import { type ExternalStep, type LogicalMessage, type OperationCounts, type Step, eventOf } from "./trace/run.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
 import type { Command } from "./simulatedCluster.ts";
-import type { PendingTimer } from "./host/simulatedClock.ts";
 
 export interface ExternalNodesOptions {
   readonly clients: readonly SimulatedClient[];
@@ -20,6 +19,8 @@ export interface ExternalNodesOptions {
 export class ExternalNodes {
   /** In real-time order. */
   readonly history: ExternalStep[] = [];
+  /** See `SimulatedRun.firedAtDrivers`. */
+  readonly fired = new Set<string>();
   readonly #options: ExternalNodesOptions;
 
   constructor(options: ExternalNodesOptions) {
@@ -53,9 +54,10 @@ export class ExternalNodes {
     this.#send(step.sent, client);
   }
 
-  /** Fires a timer or a deadline of a driver. */
-  expire(client: SimulatedClient, timer: PendingTimer): void {
-    const step = this.#perform(client, timer.handler, { kind: "expire", timer });
+  /** Fires a timer, a deadline or a start handler of a driver. */
+  fire(client: SimulatedClient, handler: string, command: Command): void {
+    this.fired.add(`${client.instance.role}.${handler}`);
+    const step = this.#perform(client, handler, command);
     client.complete(step.returned);
     this.#send(step.sent, client);
   }

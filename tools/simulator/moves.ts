@@ -1,6 +1,7 @@
 /** Enumerates the events that are enabled in a run, and lets the scheduler choose one. */
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { Alternative, Scheduler } from "./schedulers/scheduler.ts";
+import { type DriverFiring, DriverTimers, type Moment } from "./driverTimers.ts";
 import type { FaultInjector } from "./faults/faultInjector.ts";
 import type { SimulatedCluster } from "./simulatedCluster.ts";
 import type { Forwards } from "./forwards.ts";
@@ -48,13 +49,16 @@ export interface MovesOptions {
 export class Moves {
   readonly #options: MovesOptions;
   readonly #timers: readonly RepeatedTimer[];
+  readonly #driverTimers: DriverTimers;
   readonly #withStorage: readonly DeployedInstance[];
   readonly #withOneShots: readonly DeployedInstance[];
 
   constructor(options: MovesOptions) {
     const { deployment, cluster } = options;
     this.#options = options;
-    this.#timers = deployment.instances.flatMap((instance) =>
+    const servers = deployment.instances.filter(({ role }) => deployment.roles.get(role)?.external !== true);
+    this.#driverTimers = new DriverTimers(options);
+    this.#timers = servers.flatMap((instance) =>
       cluster.hostOf(instance).timers.map(({ handler }) => ({ instance, handler, fired: 0 })),
     );
     this.#withStorage = deployment.instances.filter((instance) => cluster.storageOf(instance).length > 0);
@@ -64,10 +68,11 @@ export class Moves {
   }
 
   /** Returns the next event, or undefined if none is enabled. */
-  choose(): Move | undefined {
+  choose(): Move | DriverFiring | undefined {
     const { scheduler } = this.#options;
     const moves = this.#enabled();
-    if (moves.length === 0) return undefined;
+    const firing = this.#driverTimers.choose(momentOf(moves));
+    if (firing !== undefined || moves.length === 0) return firing;
     const chosen = moves[scheduler.choose(moves.length, "schedule", moves)];
     if (chosen === undefined) throw new Error("The scheduler's choice is out of range.");
     return chosen;
@@ -120,7 +125,7 @@ export class Moves {
     for (const instance of continuing.size === 0
       ? this.#withOneShots
       : new Set([...this.#withOneShots, ...continuing])) {
-      // An impatient client would only hide replies.
+      // Before quiescence, `DriverTimers` decides for the clients.
       if (!atQuiescence && this.#options.deployment.roles.get(instance.role)?.external === true) continue;
       const pending = cluster.pendingTimers(instance);
       if (pending.length === 0 || !this.#mayFireAt(instance)) continue;
@@ -139,4 +144,15 @@ export class Moves {
     const { incarnations, cluster } = this.#options;
     return incarnations.isUp(instance) && !cluster.isStopped(instance);
   }
+}
+
+function momentOf(moves: readonly Move[]): Moment {
+  if (moves.length === 0) return "last";
+  return moves.every(endsWait) ? "idle" : "busy";
+}
+
+/** Tests for an event that needs only time to pass. */
+function endsWait(move: Move): boolean {
+  if (move.kind === "operation") return move.client.isStuck;
+  return move.kind === "timer" || move.kind === "oneShot" || move.kind === "heal";
 }

@@ -458,8 +458,7 @@ function execute(host: ComponentHost, command: Command): unknown {
     case "deliver":
       return host.deliver(command.incoming);
     case "fire":
-      host.fire(command.handler);
-      return undefined;
+      return host.fire(command.handler);
     case "expire":
       return host.expire(command.timer.handler, command.timer.key);
     case "repeat":

@@ -12,6 +12,7 @@ import { Activations } from "./activations.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import { pick } from "./schedulers/streams.ts";
 import { Departures } from "./departures.ts";
+import type { DriverFiring } from "./driverTimers.ts";
 import { FaultInjector } from "./faults/faultInjector.ts";
 import { FaultProfile } from "./faults/faultProfile.ts";
 import { Forwards } from "./forwards.ts";
@@ -180,7 +181,7 @@ class Simulation {
     return this.#summary(false);
   }
 
-  #injectAndChoose(): Move | undefined {
+  #injectAndChoose(): Move | DriverFiring | undefined {
     if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
     this.#injector?.inject(this.#now);
     return this.#moves.choose();
@@ -198,6 +199,7 @@ class Simulation {
       parked: this.#parked(),
       stopped: this.#deployment.instances.filter((instance) => this.#cluster.isStopped(instance)),
       external: this.#external.history,
+      firedAtDrivers: this.#external.fired,
       restarts: this.#injector?.restarts ?? [],
       shards: this.#incarnations.shards,
       operations: this.#external.operations,
@@ -241,7 +243,7 @@ class Simulation {
     });
   }
 
-  #applyMove(move: Move): void {
+  #applyMove(move: Move | DriverFiring): void {
     switch (move.kind) {
       case "arrival":
         return this.#arriveInTurn(move);
@@ -251,7 +253,10 @@ class Simulation {
         this.#injector?.heal(this.#now);
         return;
       case "operation":
+        this.#ensureStarted(move.client.instance);
         return this.#external.issue(move.client);
+      case "driverTimer":
+        return this.#external.fire(move.client, move.handler, move.command);
       case "sync":
         return this.#sync(move.instance);
       case "timer":
@@ -401,7 +406,7 @@ class Simulation {
     if (!this.#cluster.pendingTimers(instance).includes(timer)) return; // A start handler cleared it.
     this.#oneShots.countFiring(instance, timer, atQuiescence);
     const client = this.#external.clientAt(instance);
-    if (client !== undefined) return this.#external.expire(client, timer);
+    if (client !== undefined) return this.#external.fire(client, timer.handler, { kind: "expire", timer });
     const activation = this.#begin(this.#activations.nextId(), instance, timer.handler, {
       kind: "timer",
       atQuiescence,
@@ -417,6 +422,11 @@ class Simulation {
     if (this.#cluster.isStopped(instance)) return;
     const handlers = this.#incarnations.takeStartHandlers(instance);
     if (handlers.length === 0) return;
+    const client = this.#external.clientAt(instance);
+    if (client !== undefined) {
+      for (const handler of handlers) this.#external.fire(client, handler, { kind: "fire", handler });
+      return;
+    }
     for (const round of [...(this.#cluster.hostOf(instance).coordination?.repeats ?? [])]) {
       const activation = this.#rounds.repeated(instance, round);
       this.#runFragment(activation, instance, activation.handler, { kind: "repeat", round });

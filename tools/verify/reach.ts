@@ -9,6 +9,7 @@ import {
   type Deployment,
   printInstance,
   resumptionOf,
+  roleSchemaOf,
 } from "../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../simulator/index.ts";
 import type { Branches } from "./branches.ts";
@@ -55,12 +56,17 @@ export interface HandlerCount {
 }
 
 /** Lists the handlers of a deployment as `Role.handler`, except those of the runtime's coordination protocol and of the application's port. */
-function handlersOf({ roles }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
+function handlersOf({ roles, schema }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
   const written = [...roles.values()].filter(({ name }) => name !== APPLICATION_PORT);
+  // At run time, the helper methods of a driver look like its handlers.
+  const isHelper = (role: string, method: string): boolean => {
+    const declared = roleSchemaOf(schema, role);
+    return declared?.external === true && !Object.hasOwn(declared.handlers, method);
+  };
   return written.flatMap(({ name: role, handlers, timers }) =>
     [
       ...[...handlers.values()]
-        .filter(({ carries }) => carries === undefined)
+        .filter(({ name, carries }) => carries === undefined && !isHelper(role, name))
         .map(({ name, internal }) => ({ name, kind: internal ? "forward" : "message" }) as const),
       ...[...timers.keys()].map((name) => ({ name, kind: "timer" }) as const),
     ]
@@ -101,6 +107,7 @@ export class ReachCounter {
     this.#rejected = mergeRejected(this.#rejected, rejectedIn(run));
     for (const { event } of run.external)
       if (event.kind === "received") this.#ran.add(`${event.node.role}.${event.message}`);
+    for (const name of run.firedAtDrivers) this.#ran.add(name);
     const ended = endedRequests(run);
     for (const activation of run.activations) {
       const { node, handler, fragments, cause } = activation;

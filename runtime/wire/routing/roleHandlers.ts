@@ -7,8 +7,8 @@
  *       private count(id: string) { … } // no handler, because it has no decorator
  *     }
  *
- * The class that extends an external role is its *driver*. It has no decorators, so each of its methods is a handler,
- * except `request`, with which it issues operations.
+ * The class that extends an external role is its *driver*. It needs no `@On`, so each of its methods handles
+ * messages, except its timers and start handlers, and `request`, with which it issues operations.
  */
 import { describeHandlers, describeRole } from "../../../decorators/markers.ts";
 import { ancestorsOf } from "../../../decorators/metadata.ts";
@@ -34,7 +34,7 @@ export function roleOf(target: RoleClass): RoleDescription {
   throw new Error(`${target.name} is not a role: put @Role() on the class (or on the class that it extends).`);
 }
 
-/** Maps each handler of a role to its trigger. In an external role, every method is a message handler. */
+/** Maps each handler of a role to its trigger. In an external role, a method without one handles messages. */
 export function triggersOf(target: RoleClass): ReadonlyMap<string, Trigger> {
   return roleOf(target).external ? triggersOfDriver(target) : describeHandlers(target);
 }
@@ -57,5 +57,6 @@ function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
       found.set(name, { kind: "message", fifo: false, ...(deadline !== undefined && { deadline }) });
     }
   }
+  for (const [name, trigger] of describeHandlers(target)) if (trigger.kind !== "message") found.set(name, trigger);
   return found;
 }

@@ -107,7 +107,7 @@ export class Station {
       if (input.kind === "expiry") this.#lanes.get(input.handler)?.due.delete(input.key);
       if (host.coordination?.isStopped === true) this.#defer(input);
       else if (input.kind === "start") host.start();
-      else if (input.kind === "tick") host.fire(input.handler);
+      else if (input.kind === "tick") this.#report(host.fire(input.handler));
       else this.#report(host.expire(input.handler, input.key));
     }
   }

@@ -101,6 +101,10 @@ export class Incarnations {
     return this.#unstarted.keys();
   }
 
+  hasStarted(instance: DeployedInstance): boolean {
+    return !this.#unstarted.has(instance);
+  }
+
   /** Removes and returns the pending start handlers of an instance. */
   takeStartHandlers(instance: DeployedInstance): readonly string[] {
     const handlers = this.#unstarted.get(instance) ?? [];

@@ -2,7 +2,14 @@ import type { Scheduler, Choices, Concern } from "./scheduler.ts";
 
 /** Wraps a scheduler and records its choices in `choices`, for {@link replayScheduler}. */
 export function recordChoices(scheduler: Scheduler): { readonly scheduler: Scheduler; readonly choices: Choices } {
-  const choices: Record<Concern, number[]> = { schedule: [], network: [], workload: [], faults: [], batches: [] };
+  const choices: Record<Concern, number[]> = {
+    schedule: [],
+    network: [],
+    workload: [],
+    faults: [],
+    batches: [],
+    drivers: [],
+  };
   return {
     choices,
     scheduler: {
@@ -20,7 +27,7 @@ export function recordChoices(scheduler: Scheduler): { readonly scheduler: Sched
  * out-of-range choice is reduced modulo `n`, and a missing choice selects the first alternative.
  */
 export function replayScheduler(choices: Partial<Choices>): Scheduler {
-  const next: Record<Concern, number> = { schedule: 0, network: 0, workload: 0, faults: 0, batches: 0 };
+  const next: Record<Concern, number> = { schedule: 0, network: 0, workload: 0, faults: 0, batches: 0, drivers: 0 };
   return {
     choose(n, concern) {
       const choice = choices[concern]?.[next[concern]++] ?? 0;

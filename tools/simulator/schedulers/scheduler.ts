@@ -1,7 +1,7 @@
 /** A scheduler makes every decision of a simulated run, as a choice among n alternatives. */
 
 /** The subjects of choices. Concerns are independent: an extra choice in one does not shift the others. */
-export type Concern = "schedule" | "network" | "workload" | "faults" | "batches";
+export type Concern = "schedule" | "network" | "workload" | "faults" | "batches" | "drivers";
 
 /**
  * - `arrival`: a packet arrives

@@ -21,6 +21,7 @@ export function streamsOf(seed: number): Streams {
     faults: streamOf(seed, 3),
     strategy: streamOf(seed, 4),
     batches: streamOf(seed, 5),
+    drivers: streamOf(seed, 6),
   };
 }
 

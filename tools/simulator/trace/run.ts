@@ -257,6 +257,8 @@ export interface SimulatedRun {
   readonly stopped: readonly DeployedInstance[];
   /** In real-time order. */
   readonly external: readonly ExternalStep[];
+  /** The timers and start handlers of drivers that have run, as `Role.handler`. */
+  readonly firedAtDrivers: ReadonlySet<string>;
   /** In real-time order. */
   readonly restarts: readonly Restart[];
   /**

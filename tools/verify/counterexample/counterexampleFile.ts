@@ -62,8 +62,9 @@ const asChoices = recordOf<Choices>({
   network: asNumbers,
   workload: asNumbers,
   faults: asNumbers,
-  // A file of an earlier release has none.
+  // A file of an earlier release may lack these.
   batches: (value, path) => asNumbers(value ?? [], path),
+  drivers: (value, path) => asNumbers(value ?? [], path),
 });
 const asSetup = recordOf<RunSetup>({
   seed: wholeNumber(0),

@@ -47,6 +47,7 @@ test(${JSON.stringify(`${system}: no ${problem.kind} in this run`)}, () => {
       workload: ${list(choices.workload)},
       faults: ${list(choices.faults)},
       batches: ${list(choices.batches)},
+      drivers: ${list(choices.drivers)},
     },
   });
   expect(result).toEqual({ verdict: "refines" });

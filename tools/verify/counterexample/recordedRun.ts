@@ -82,7 +82,7 @@ export class RunReplayer {
    */
   verify(setup: RunSetup, choices?: Partial<Choices>, { maxSteps, watch, adapt }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#planFor(setup);
-    let made: Choices = { schedule: [], network: [], workload: [], faults: [], batches: [] };
+    let made: Choices = { schedule: [], network: [], workload: [], faults: [], batches: [], drivers: [] };
     const planned = (): SimulationOptions => {
       const simulation = plan.planRun(setup.seed);
       const scheduler = choices === undefined ? simulation.scheduler : replayScheduler(choices);

@@ -25,7 +25,7 @@ export interface ShrunkChoices<T extends Trial> {
 }
 
 /** Faults are shrunk first, because removing them simplifies a run the most. */
-const ORDER: readonly Concern[] = ["faults", "batches", "workload", "network", "schedule"];
+const ORDER: readonly Concern[] = ["faults", "batches", "drivers", "workload", "network", "schedule"];
 
 /**
  * Returns the smallest failing run that deleting and lowering choices can reach. The search is deterministic. The

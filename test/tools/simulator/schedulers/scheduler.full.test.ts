@@ -11,7 +11,7 @@ import {
 } from "../../../../tools/simulator/index.ts";
 import { chain, play, type ToyEvent } from "./toy.ts";
 
-const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults", "batches"];
+const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults", "batches", "drivers"];
 const KINDS = ["arrival", "resend", "operation", "start", "sync", "heal", "timer", "oneShot"] as const;
 
 const EVENTS: fc.Arbitrary<readonly Alternative[]> = fc.array(
@@ -69,7 +69,7 @@ describe.each([
   it("makes the same workload and fault choices regardless of the events", async () => {
     await fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
-        for (const concern of ["workload", "faults", "batches"] as const) {
+        for (const concern of ["workload", "faults", "batches", "drivers"] as const) {
           const isSelected = (query: Query): boolean => !isEvents(query) && query.concern === concern;
           const interleaved = answers(create(seed), queries).filter((_, index) => isSelected(queries[index] ?? []));
           expect(interleaved).toEqual(answers(create(seed), queries.filter(isSelected)));

@@ -59,7 +59,7 @@ test("leaves a run unchanged when the budget is 0", async () => {
 
 test("finds no violation in the original", async () => {
   const { system } = await load("acks-without-key");
-  const choices = { schedule: [], network: [], workload: [], faults: [], batches: [] };
+  const choices = { schedule: [], network: [], workload: [], faults: [], batches: [], drivers: [] };
   const setup = { seed: 1, clients: 1, operations: 1, partitions: undefined, faults: false };
   expect(replay({ system, rewritten: undefined, ...setup, choices })).toEqual({ verdict: "refines" });
   expect(explainCounterexample({ system }, { setup, choices })).toBeUndefined();

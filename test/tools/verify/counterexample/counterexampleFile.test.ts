@@ -16,7 +16,14 @@ const someFile: fc.Arbitrary<CounterexampleFile> = fc.record({
     partitions: fc.option(fc.integer({ min: 1, max: 9 }), { nil: undefined }),
     faults: fc.oneof(fc.boolean(), fc.constant({ losses: true, crashes: false })),
   }),
-  choices: fc.record({ schedule: numbers, network: numbers, workload: numbers, faults: numbers, batches: numbers }),
+  choices: fc.record({
+    schedule: numbers,
+    network: numbers,
+    workload: numbers,
+    faults: numbers,
+    batches: numbers,
+    drivers: numbers,
+  }),
   problem: fc.record({
     kind: fc.constantFrom("cycle" as const, "replay mismatch" as const, "crash" as const),
     summary: fc.string({ unit: "binary" }),
@@ -36,8 +43,14 @@ const good = printCounterexampleFile({
   protocol: "..",
   workload: "declared",
   setup: { seed: 1, clients: 1, operations: 1, partitions: undefined, faults: false },
-  choices: { schedule: [1, 2], network: [], workload: [], faults: [], batches: [] },
+  choices: { schedule: [1, 2], network: [], workload: [], faults: [], batches: [], drivers: [] },
   problem: { kind: "cycle", summary: "A comes before itself.", trace: [] },
+});
+
+test("reads a file without the choices for the timers of drivers", () => {
+  const stored = good.replace(/,\s*"drivers": \[\]/, "");
+  expect(stored).not.toContain("drivers");
+  expect(parseCounterexampleFile(stored)).toEqual(parseCounterexampleFile(good));
 });
 
 test.each([

@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { shrinkChoices, type Trial } from "../../../../tools/verify/counterexample/shrinkChoices.ts";
 import type { Choices, Concern } from "../../../../tools/simulator/index.ts";
 
-const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults", "batches"];
+const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults", "batches", "drivers"];
 
 const numbers = fc.array(fc.nat(9), { maxLength: 24 });
 const someChoices: fc.Arbitrary<Choices> = fc.record({
@@ -11,6 +11,7 @@ const someChoices: fc.Arbitrary<Choices> = fc.record({
   workload: numbers,
   faults: numbers,
   batches: numbers,
+  drivers: numbers,
 });
 
 /** A synthetic run fails if its choices for `concern` contain `subsequence`. */
@@ -78,26 +79,36 @@ test("is idempotent", async () => {
 test("reduces a single bug to exactly its choices", () => {
   const schedule = [4, 0, 7, 1, 1, 3, 0, 9, 2, 5];
   const { smallest } = shrinkChoices(
-    trialOf({ schedule, network: [1, 2, 3], workload: [1], faults: [0, 4, 0], batches: [] }),
+    trialOf({ schedule, network: [1, 2, 3], workload: [1], faults: [0, 4, 0], batches: [], drivers: [] }),
     {
       budget: 10_000,
       runCandidate: (candidate) =>
         has({ concern: "schedule", subsequence: [7, 9] }, candidate) ? trialOf(candidate) : undefined,
     },
   );
-  expect(smallest.choices).toEqual({ schedule: [7, 9], network: [], workload: [], faults: [], batches: [] });
+  expect(smallest.choices).toEqual({
+    schedule: [7, 9],
+    network: [],
+    workload: [],
+    faults: [],
+    batches: [],
+    drivers: [],
+  });
 });
 
 test("stops at the budget and returns the smallest run so far", () => {
   const schedule = Array.from({ length: 64 }, () => 1);
   let tried = 0;
-  const { smallest } = shrinkChoices(trialOf({ schedule, network: [], workload: [], faults: [], batches: [] }), {
-    budget: 5,
-    runCandidate: (candidate) => {
-      tried++;
-      return candidate.schedule.length >= 20 ? trialOf(candidate) : undefined;
+  const { smallest } = shrinkChoices(
+    trialOf({ schedule, network: [], workload: [], faults: [], batches: [], drivers: [] }),
+    {
+      budget: 5,
+      runCandidate: (candidate) => {
+        tried++;
+        return candidate.schedule.length >= 20 ? trialOf(candidate) : undefined;
+      },
     },
-  });
+  );
   expect(tried).toBe(5);
   expect(smallest.choices.schedule.length).toBeGreaterThanOrEqual(20);
   expect(smallest.choices.schedule.length).toBeLessThan(64);

@@ -107,6 +107,7 @@ function buildGraph(list: readonly Sketch[]): Scene {
     activations,
     parked: [],
     external: [],
+    firedAtDrivers: new Set(),
     restarts: [],
     shards: new Map(),
     operations: { issued: 0, completed: 0 },

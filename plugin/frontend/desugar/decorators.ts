@@ -1,6 +1,7 @@
 /** The decorators that are not Riven's. The analysis applies each by `$decorate`. */
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
+import { ARITHMETIC } from "../syntax/numberOf.ts";
 import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
 import { isAccess, isStatic, literalKey } from "./nodes.ts";
@@ -16,7 +17,7 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
     const decorators = ts.canHaveDecorators(part) ? (ts.getDecorators(part) ?? []) : [];
     for (const option of decorators
       .filter((applied) => b.unit.mentions.isRivenDecorator(applied))
-      .flatMap(computedOptions))
+      .flatMap((applied) => computedOptions(applied, b.bindings.checker)))
       b.opaque(option, "an option of a decorator that runs code");
     for (const decorator of decorators.filter((applied) => !b.unit.mentions.isRivenDecorator(applied)).reverse()) {
       const name = member?.name && textOf(member.name);
@@ -48,18 +49,24 @@ function textOf(name: ts.PropertyName): string | undefined {
 }
 
 /**
- * Lists the options of one of Riven's decorators that do more than name constants and classes. No analysis executes
- * them.
+ * Lists the options of one of Riven's decorators that do more than name constants and classes, or compute a number.
+ * No analysis executes them.
  */
-function computedOptions({ expression }: ts.Decorator): readonly ts.Node[] {
+function computedOptions({ expression }: ts.Decorator, checker: ts.TypeChecker): readonly ts.Node[] {
   const onlyNames = (node: ts.Node): boolean => {
     if (ts.isObjectLiteralExpression(node)) return node.properties.every(onlyNames);
     if (ts.isArrayLiteralExpression(node)) return node.elements.every(onlyNames);
     if (ts.isPropertyAssignment(node)) return !ts.isComputedPropertyName(node.name) && onlyNames(node.initializer);
     if (ts.isArrowFunction(node)) return node.parameters.length === 0 && onlyNames(node.body);
     if (ts.isPropertyAccessExpression(node)) return onlyNames(node.expression);
+    if (ts.isParenthesizedExpression(node)) return onlyNames(node.expression);
+    if (ts.isBinaryExpression(node))
+      return ARITHMETIC.has(node.operatorToken.kind) && [node.left, node.right].every(isNumber);
     return ts.isToken(node);
   };
+  // Converting an object to a number would run its code.
+  const isNumber = (node: ts.Node): boolean =>
+    onlyNames(node) && (checker.getTypeAtLocation(node).flags & ts.TypeFlags.NumberLike) !== 0;
   const options = ts.isCallExpression(expression) ? expression.arguments.map(unwrapped) : [];
   return options.filter((option) => ts.isObjectLiteralExpression(option) && !onlyNames(option));
 }

@@ -9,13 +9,18 @@ export type LiteralResult =
   /** `node` is the innermost expression that is not a literal. */
   | { readonly kind: "computed"; readonly node: Node };
 
-/**
- * Evaluates an expression that consists only of literals, ignoring `as const`, `satisfies` and parentheses.
- *
- * @param skipped A property of an object that is omitted.
- */
-export function literalOf(expression: Expression, skipped?: string): LiteralResult {
+interface LiteralOptions {
+  /** A property of an object that is omitted. */
+  readonly skipped?: string | undefined;
+  /** Evaluates further expressions, such as the names of constants. */
+  readonly numberOf?: ((expression: Expression) => number | undefined) | undefined;
+}
+
+/** Evaluates an expression that consists only of literals, ignoring `as const`, `satisfies` and parentheses. */
+export function literalOf(expression: Expression, options: LiteralOptions = {}): LiteralResult {
   const bare = withoutAssertions(expression);
+  const number = options.numberOf?.(bare);
+  if (number !== undefined) return literal(number);
   if (Node.isStringLiteral(bare) || Node.isNoSubstitutionTemplateLiteral(bare)) return literal(bare.getLiteralText());
   // ts-morph's `getLiteralValue` stops at the exponent, and reads `1e21` as 1.
   if (Node.isNumericLiteral(bare)) return literal(Number(bare.compilerNode.text));
@@ -34,7 +39,7 @@ export function literalOf(expression: Expression, skipped?: string): LiteralResu
     return typeof left === "number" && typeof right === "number" ? literal(left * right) : computed(bare);
   }
   if (Node.isArrayLiteralExpression(bare)) return literalArray(bare.getElements());
-  if (Node.isObjectLiteralExpression(bare)) return literalObject(bare.getProperties(), skipped);
+  if (Node.isObjectLiteralExpression(bare)) return literalObject(bare.getProperties(), options);
   return computed(bare);
 }
 
@@ -54,14 +59,14 @@ function literalArray(elements: readonly Expression[]): LiteralResult {
   return literal(values);
 }
 
-function literalObject(properties: readonly Node[], skipped: string | undefined): LiteralResult {
+function literalObject(properties: readonly Node[], { skipped, numberOf }: LiteralOptions): LiteralResult {
   const values: { [name: string]: Literal } = {};
   for (const property of properties) {
     if (!Node.isPropertyAssignment(property)) return computed(property);
     const name = literalName(property.getNameNode());
     if (name === undefined) return computed(property.getNameNode());
     if (name === skipped) continue;
-    const result = literalOf(property.getInitializerOrThrow());
+    const result = literalOf(property.getInitializerOrThrow(), { numberOf });
     if (result.kind === "computed") return result;
     values[name] = result.value;
   }

@@ -1,6 +1,7 @@
 import type { Decorator, Expression } from "ts-morph";
 import { DECORATORS } from "../../../core/library/decoratorRows.ts";
 import { literalOf, type Literal } from "../literalOf.ts";
+import { numberOf } from "../numberOf.ts";
 import { rivenName } from "./rivenName.ts";
 
 export interface Decorated {
@@ -13,7 +14,7 @@ export interface RivenDecorator {
   readonly name: string;
   readonly node: Decorator;
   readonly arguments: readonly Literal[];
-  /** An argument that is not a literal; `arguments` then ends before it. */
+  /** An argument that is neither a literal nor a numeric constant; `arguments` then ends before it. */
   readonly computed: Expression | undefined;
 }
 
@@ -35,7 +36,7 @@ function readArguments(decorator: Decorator, name: string): Pick<RivenDecorator,
   for (const argument of decorator.getArguments()) {
     const expression = argument as Expression; // a decorator's arguments are expressions; ts-morph types them as nodes
     // The predictors of a service are code, which the reader of plans examines.
-    const result = literalOf(expression, name === "Service" ? "ahead" : undefined);
+    const result = literalOf(expression, { skipped: name === "Service" ? "ahead" : undefined, numberOf });
     if (result.kind === "computed") return { arguments: values, computed: expression };
     values.push(result.value);
   }

@@ -59,7 +59,7 @@ function checkArguments(decorator: RivenDecorator, { report }: Check): void {
   if (decorator.computed !== undefined) {
     report("RVN120", `the argument of \`@${decorator.name}\` must be a literal`, decorator.computed, {
       label: "the compiler does not evaluate this",
-      help: "replace the expression with its value.",
+      help: "replace the expression with its value. A number may also be computed from `const` declarations.",
     });
     return;
   }

@@ -12,10 +12,11 @@
  *     const key = m.all ? "all" : m.id;
  *     this.totals.delete(key);
  */
+import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { decide, termOfConjunct, type Conjunct, type Guard } from "./guard.ts";
+import { ALWAYS, assume, decide, holds, isLoopMarker, termOfConjunct, type Conjunct, type Guard } from "./guard.ts";
 import type { Terms } from "./terms.ts";
-import { ABSENT, ANY, FALSY, NULL, TRUTHY, union } from "./types.ts";
+import { ABSENT, ANY, FALSY, NULL, NULLISH, TRUTHY, union } from "./types.ts";
 import {
   bitsOf,
   isPrimitive,
@@ -195,6 +196,38 @@ function refineAfresh(terms: Terms, guard: Guard, value: Value, bits: number, do
       return at(value, withIdentityOf(value, rest, [yes, no]));
     }
   }
+}
+
+/** The number of tests that {@link withoutUnreachableNullish} follows. A choice may have exponentially many paths. */
+const MAX_TESTS = 32;
+
+/**
+ * Removes null and undefined from a choice if no path through it leads to one. Unlike {@link refine}, this assumes the
+ * tests along each path:
+ *
+ *     let entry = this.entries.get(m.id);
+ *     if (!entry || entry.n < m.n) entry = { n: m.n }; // the old value remains only if `entry` is truthy
+ */
+export function withoutUnreachableNullish(terms: Terms, guard: Guard, value: Value, span: Span): Value {
+  if (value.kind !== "choice" || (value.bits & NULLISH) === 0) return value;
+  let tests = 0;
+  const mayBeNullish = (alternative: Value, known: Guard, path: Guard): boolean => {
+    const rest = refine(terms, known, alternative);
+    if ((bitsOf(rest) & NULLISH) === 0) return false;
+    if (rest.kind !== "choice" || ++tests > MAX_TESTS) return true;
+    return [false, true].some((negated) => {
+      const test = { term: rest.on, negated, span };
+      const longer = assume(terms, path, test);
+      // After `if (!entry) { if (m.n < 0) return; entry = … }`, the guard excludes the path that has returned.
+      if (guard.conjuncts.some((conjunct) => !isLoopMarker(conjunct) && holds(terms, longer, conjunct) === false))
+        return false;
+      return mayBeNullish(negated ? rest.no : rest.yes, assume(terms, known, test), longer);
+    });
+  };
+  if (mayBeNullish(value, guard, ALWAYS)) return value;
+  if (value.size > 0) return refine(terms, guard, value, ANY & ~NULLISH);
+  // Refining would flatten the choice, which a later guard could then not decide.
+  return { ...value, bits: value.bits & ~NULLISH, identity: { flat: narrow(flatten(terms, value), ANY & ~NULLISH) } };
 }
 
 /** Lets the facts about a choice hold for one that was rebuilt from its sides, unless that is just one of them. */

@@ -171,7 +171,7 @@ export function isExhaustive(cases: readonly (readonly Conjunct[])[]): boolean {
   return isExhaustive(side(false)) && isExhaustive(side(true));
 }
 
-function isLoopMarker({ iteration, ofLoop }: Conjunct): boolean {
+export function isLoopMarker({ iteration, ofLoop }: Conjunct): boolean {
   return iteration !== undefined || ofLoop === true;
 }
 

@@ -12,6 +12,7 @@
  */
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
+import { withoutUnreachableNullish } from "../domain/choices.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding, Value } from "../domain/values.ts";
 import type { IrFunction, Label, Block, Slot, Temp } from "../ir/ir.ts";
@@ -81,7 +82,10 @@ export function read(run: Activation, frame: CallFrame, slot: Slot): Value {
   checkInitialised(run, binding);
   if (binding.hasSetting === true) run.record({ kind: "environmentDependence" });
   if (binding.isInInitialHeap === true) run.world.readVariables.add(binding);
-  return run.refine(binding.value);
+  const value = run.refine(binding.value);
+  return binding.isReassigned === true
+    ? withoutUnreachableNullish(run.terms, run.control.guard, value, run.span)
+    : value;
 }
 
 /**

@@ -161,6 +161,7 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
         abbreviate(problem.summary, LONGEST_SENTENCE),
         ...details.slice(0, MAX_DETAILS).map((line) => abbreviate(line, LONGEST_DETAIL)),
       ].map(asNote),
+      ...(problem.explanation === undefined ? [] : [problem.explanation.replaceAll("\n\n", "\n")]),
     ],
     help: `${help} \`riven build --verbose\` draws the whole run. To save or replay it, build with \`--no-verify\`, then run \`${replay}\`.`,
   });

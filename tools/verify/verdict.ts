@@ -39,6 +39,10 @@ export interface Violation {
   readonly handler?: string;
   /** One sentence. */
   readonly summary: string;
+  /** The further lines of the error that an invariant has thrown. */
+  readonly explanation?: string;
+  /** The id of the activation after which an invariant over the nodes does not hold. */
+  readonly after?: number;
   /** The events that explain the violation, one sentence each. */
   readonly trace: readonly string[];
 }

@@ -154,10 +154,11 @@ export function renderViolation(
 
 /** @param where Identifies the run, for example "in the run of seed 7". */
 export function renderProblem(problem: Explained<Problem>, where: string, colours: Colours): string {
-  const { headline, kind, summary, trace } = problem;
+  const { headline, kind, summary, explanation, trace } = problem;
   return [
     `${colours.red(LABEL)}${colours.bold(wrap(printHeadline(headline), " ".repeat(LABEL.length), "  ").slice(LABEL.length))}`,
     wrap(`${kind} ${where}: ${summary}`),
+    ...(explanation === undefined ? [] : ["", wrap(explanation, "  "), ""]),
     ...trace.map((line, i) => wrap(`${i + 1}. ${line}`, "  ", "     ")),
   ].join("\n");
 }

@@ -1,10 +1,12 @@
 import type { CheckResult, Violation } from "./check.ts";
 import type { Operation } from "./history.ts";
-import type { Model } from "./model.ts";
+import type { Model, Step } from "./model.ts";
 import { showValue } from "./plainValue.ts";
 import { renderTimeline } from "./timeline.ts";
 
-type ModelDescription<Input, Output> = Pick<Model<never, Input, Output>, "name" | "describe">;
+type ModelDescription<Input, Output> = Pick<Model<never, Input, Output>, "name" | "describe"> & {
+  readonly step?: (state: never, input: Input, output: Output | undefined) => Step<unknown>;
+};
 
 /**
  * Formats a verdict and its evidence as text.
@@ -26,7 +28,7 @@ export function explainLinearizability<Input, Output>(
     case "linearizable":
       return `linearizable: ${what}${parts}.`;
     case "violated":
-      return `not linearizable: ${what}${parts}.\n\n${explainViolation(checked.violation, model)}`;
+      return `not linearizable: ${what}${parts}. ${explainOutput(checked.violation, model)}\n\n${explainViolation(checked.violation, model)}`;
     case "budget exhausted": {
       const { undecided } = checked;
       const sizes = undecided.map((partition) => String(partition.operations.length)).slice(0, MAX_SIZES);
@@ -40,6 +42,20 @@ export function explainLinearizability<Input, Output>(
 }
 
 const MAX_SIZES = 8;
+
+/** Names the operation at which the search failed, its output, and what the model expected. */
+function explainOutput<Input, Output>(
+  { next: { process, input, output }, states }: Violation<Input, Output>,
+  { describe = describeAsJson, step }: ModelDescription<Input, Output>,
+): string {
+  const outcome = output === undefined ? "completed" : `returned ${showValue(output)}`;
+  const operation = `${describe(input, undefined)} of process ${String(process)} ${outcome}`;
+  const steps = states.map((state) => step?.(state as never, input, output));
+  const expected = steps.flatMap((result) => (result && "expected" in result ? [showValue(result.expected)] : []));
+  return expected.length > 0
+    ? `${operation}, but the model expected ${[...new Set(expected)].join(" or ")}.`
+    : `${operation}, which the model does not allow in the state ${states.map(showValue).join(" or ")}.`;
+}
 
 /** Formats a violation's witness and the point at which the search failed. */
 function explainViolation<Input, Output>(

@@ -1,9 +1,15 @@
-/** The result of applying an operation: the next state, or a rejection. */
+/** The result of applying an operation: the next state, or a rejection. A report shows the `expected` output. */
 
-export type Step<State> = { readonly ok: true; readonly state: State } | { readonly ok: false };
+export type Step<State> =
+  { readonly ok: true; readonly state: State } | { readonly ok: false; readonly expected?: unknown };
 
 /** The result of {@link Model.step} for an operation that cannot produce the given output in the given state. */
 export const impossible: Step<never> = { ok: false };
+
+/** Rejects an output, and names the one that the operation has in this state. */
+export function expecting(expected: unknown): Step<never> {
+  return { ok: false, expected };
+}
 
 /**
  * The sequential specification of an object, as pure functions over immutable states.

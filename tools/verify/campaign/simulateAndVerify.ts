@@ -114,7 +114,9 @@ function compare(run: SimulatedRun, original: Deployment): RunOutcome {
     const caveat = { kind: "assumption", handler: problem.handler ?? "", summary: problem.summary } as const;
     return { run, problem: undefined, caveat, ranAway };
   }
-  const evidence = attempts.find((attempt) => attempt.problem?.summary === problem?.summary) ?? attempts[0];
+  // An invariant fails in a replay that has matched the run.
+  const summary = problem?.kind === "invariant" ? undefined : problem?.summary;
+  const evidence = attempts.find((attempt) => attempt.problem?.summary === summary) ?? attempts[0];
   const explained = problem && suspectIsolation(problem, original.schema);
   return { run, verdict, problem: explained, evidence, caveat: findUnfiredTimer(run), ranAway };
 }

@@ -1,7 +1,10 @@
 /** Checks a system's invariants over the history of its clients. */
 import { type ExternalEvent, type Invariant, printPayload } from "../../../runtime/index.ts";
-import { abbreviate } from "../abbreviate.ts";
+import { abbreviate, LONGEST_SENTENCE } from "../abbreviate.ts";
 import type { Problem } from "../verdict.ts";
+
+/** Enough for the longest explanation of `linearizable`. */
+const EXPLAINING_LINES = 50;
 
 /** Attributes a violated invariant to the protocol. Use it only for a run that refines the original. */
 export function blameProtocol(violated: Problem | undefined): Problem | undefined {
@@ -19,25 +22,28 @@ export function findViolatedInvariant(
   history: readonly ExternalEvent[],
 ): Problem | undefined {
   for (const { name, holds } of invariants) {
-    const reason = evaluateInvariant(() => holds(history));
-    if (reason !== undefined) {
-      return {
-        kind: "invariant",
-        summary: `The invariant ${JSON.stringify(name)} does not hold.${reason}`,
-        trace: printHistory(history),
-      };
-    }
+    const failure = evaluateInvariant(() => holds(history), `The invariant ${JSON.stringify(name)} does not hold.`);
+    if (failure !== undefined) return { ...failure, trace: printHistory(history) };
   }
   return undefined;
 }
 
-/** Returns undefined if the invariant holds. Otherwise returns a suffix for the summary: the thrown error, or "". */
-export function evaluateInvariant(holds: () => boolean): string | undefined {
+/** Returns undefined if the invariant holds. The first line of an error that it throws continues the summary. */
+export function evaluateInvariant(holds: () => boolean, summary: string): Omit<Problem, "trace"> | undefined {
   try {
-    return holds() ? undefined : "";
+    return holds() ? undefined : { kind: "invariant", summary };
   } catch (error) {
-    const text = String(error);
-    return ` ${text}${/[.!?]$/.test(text) ? "" : "."}`;
+    const [first = "", ...rest] = String(error).split("\n");
+    const explanation = rest
+      .slice(0, EXPLAINING_LINES)
+      .map((line) => abbreviate(line, LONGEST_SENTENCE))
+      .join("\n")
+      .trim();
+    return {
+      kind: "invariant",
+      summary: `${summary} ${first}${/[.!?:]$/.test(first) ? "" : "."}`,
+      ...(explanation !== "" && { explanation }),
+    };
   }
 }
 

@@ -80,12 +80,16 @@ export class InvariantWatch implements NodeWatch {
 
   #check(snapshot: ClusterSnapshot): void {
     for (const { name, always } of this.#invariants) {
-      const reason = evaluateInvariant(() => always(snapshot));
-      if (reason === undefined) continue;
-      const when = this.#steps.length === 0 ? "in the initial state" : "after the last of these steps";
+      const last = this.#steps.at(-1);
+      const when = last === undefined ? "in the initial state" : "after the last of these steps";
+      const failure = evaluateInvariant(
+        () => always(snapshot),
+        `The invariant ${JSON.stringify(name)} does not hold ${when}.`,
+      );
+      if (failure === undefined) continue;
       this.violated = {
-        kind: "invariant",
-        summary: `The invariant ${JSON.stringify(name)} does not hold ${when}.${reason}`,
+        ...failure,
+        ...(last?.kind === "activation" && { after: last.activation.id }),
         trace: [...this.#lastSteps(), ...this.#original.instances.flatMap((instance) => this.#printNode(instance))],
       };
       return;

@@ -11,7 +11,7 @@ import {
 import type { Diagram, Panel } from "../counterexample/diagram/diagram.ts";
 import { excerptOf } from "../counterexample/diagram/excerpt.ts";
 import { describeKind } from "../counterexample/observation/headline.ts";
-import type { Violation } from "../verdict.ts";
+import type { Problem, Violation } from "../verdict.ts";
 import { isRecorded, type WorkloadName } from "../campaign/workloadNames.ts";
 import { findStartFailure, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
@@ -112,18 +112,21 @@ function explain(
     };
   const { headline, problem, involved, diagram } = explained;
   const handlers = [...involved.values()].map(({ node, handler }) => `${node.role}.${handler}`);
-  const history = diagram === undefined ? [] : describeHistory(diagram);
+  const history = diagram === undefined ? [] : describeHistory(diagram, problem);
   return { ...found, headline, problem, handlers: [...new Set(handlers)], history, ...(diagram && { diagram }) };
 }
 
 /** Lists the clients' events that belong to the relevant activations, and counts the others. */
-function describeHistory(diagram: Diagram): readonly string[] {
+function describeHistory(diagram: Diagram, { kind }: Problem): readonly string[] {
   const eventsOf = ({ rows, lifelines }: Panel): readonly string[] =>
     rows.flatMap(({ at, lost, text }) => {
       const client = lifelines[at];
       return client?.external === true && !lost ? [abbreviate(`${client.node} ${text}`, LONGEST_EVENT)] : [];
     });
-  const shown = eventsOf(excerptOf(diagram).diagram.rewritten).slice(-LONGEST_HISTORY);
-  const omitted = eventsOf(diagram.rewritten).length - shown.length;
+  const all = eventsOf(diagram.rewritten);
+  const relevant = eventsOf(excerptOf(diagram).diagram.rewritten);
+  // An invariant may depend on any event.
+  const shown = (kind === "invariant" || relevant.length === 0 ? all : relevant).slice(-LONGEST_HISTORY);
+  const omitted = all.length - shown.length;
   return omitted === 0 ? shown : [...shown, `(${String(omitted)} more omitted)`];
 }

@@ -35,6 +35,16 @@ test("explains a violation with the contradiction, the open operations and the d
   expect(text).toContain("then read → 1 of process 2 is impossible in");
 });
 
+test("begins with the operation, its output and what the model expected", () => {
+  const checked = checkLinearizability(stale, model);
+  const [first] = explainLinearizability(checked, model).split("\n");
+  expect(first).toMatch(/ read of process 2 returned 1, but the model expected (2 or 9|9 or 2)\.$/);
+  const [silent] = explainLinearizability(checked, { ...model, step: () => ({ ok: false }) }).split("\n");
+  expect(silent).toMatch(
+    / read of process 2 returned 1, which the model does not allow in the state (2 or 9|9 or 2)\.$/,
+  );
+});
+
 test("explains an exhausted budget", () => {
   const checked = checkLinearizability(stale, model, { budget: { steps: 0 } });
   expect(explainLinearizability(checked, model)).toBe(

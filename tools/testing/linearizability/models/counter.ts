@@ -1,5 +1,5 @@
 /** An operation on a counter. */
-import { impossible, type Model } from "../model.ts";
+import { expecting, type Model } from "../model.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type CounterInput = Keyed & ({ readonly f: "add"; readonly value: number } | { readonly f: "read" });
@@ -23,7 +23,7 @@ export function counter(initial = 0): Model<number, CounterInput, CounterOutput>
     isRead: ({ f }) => f === "read",
     step: (state, input, output) => {
       const after = input.f === "add" ? state + input.value : state;
-      return output === undefined || output === after ? { ok: true, state: after } : impossible;
+      return output === undefined || output === after ? { ok: true, state: after } : expecting(after);
     },
   };
 }

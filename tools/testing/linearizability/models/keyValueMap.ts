@@ -1,5 +1,5 @@
 /** An operation on a map with string values. */
-import { impossible, type Model } from "../model.ts";
+import { expecting, type Model } from "../model.ts";
 import { keyed } from "./keyed.ts";
 
 export type KeyValueInput = { readonly key: unknown } & (
@@ -27,7 +27,7 @@ export type KeyValueOutput = string | boolean | null;
  */
 export function keyValueMap(absent: "" | null = null): Model<string | null, KeyValueInput, KeyValueOutput> {
   const afterwards = (state: string | null, output: KeyValueOutput | undefined) =>
-    output === undefined || output === state ? { ok: true as const, state } : impossible;
+    output === undefined || output === state ? { ok: true as const, state } : expecting(state);
   return {
     name: "key-value map",
     init: () => absent,
@@ -45,7 +45,7 @@ export function keyValueMap(absent: "" | null = null): Model<string | null, KeyV
           return afterwards(absent, output);
         case "cas": {
           const matches = state === input.from;
-          if (output !== undefined && output !== matches) return impossible;
+          if (output !== undefined && output !== matches) return expecting(matches);
           return { ok: true, state: matches ? input.to : state };
         }
       }

@@ -1,5 +1,5 @@
 /** An operation on an append-only list. */
-import { impossible, type Model } from "../model.ts";
+import { expecting, type Model } from "../model.ts";
 import { equalValues, keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
@@ -50,11 +50,11 @@ function listModel(
     step: (state, input, output) => {
       switch (input.f) {
         case "read":
-          return output === undefined || equalValues(state, output) ? { ok: true, state } : impossible;
+          return output === undefined || equalValues(state, output) ? { ok: true, state } : expecting(state);
         case "append": {
           const place = placeOf(state, input.value);
           const list = place < state.length ? state : [...state, input.value];
-          return output === undefined || output === place ? { ok: true, state: list } : impossible;
+          return output === undefined || output === place ? { ok: true, state: list } : expecting(place);
         }
       }
     },

@@ -1,5 +1,5 @@
 /** An operation on a mutual exclusion lock. */
-import { impossible, type Model } from "../model.ts";
+import { expecting, type Model } from "../model.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type LockInput = Keyed & {
@@ -29,7 +29,7 @@ export function lock(): Model<LockState, LockInput, LockOutput> {
     isRead: (_input, output) => output === false,
     step: (state, { f, owner }, output) => {
       const succeeds = f === "acquire" ? state === null : state === owner;
-      if (succeeds !== (output ?? true)) return impossible;
+      if (succeeds !== (output ?? true)) return expecting(succeeds);
       if (!succeeds) return { ok: true, state };
       return { ok: true, state: f === "acquire" ? owner : null };
     },

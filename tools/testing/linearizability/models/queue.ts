@@ -1,5 +1,5 @@
 /** An operation on a FIFO queue. */
-import { impossible, type Model } from "../model.ts";
+import { expecting, type Model } from "../model.ts";
 import { equalValues, keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
@@ -28,7 +28,7 @@ export function queue(): Model<readonly unknown[], QueueInput, QueueOutput> {
           return { ok: true, state: [...state, input.value] };
         case "dequeue": {
           const [first = null] = state;
-          if (output !== undefined && !equalValues(output, first)) return impossible;
+          if (output !== undefined && !equalValues(output, first)) return expecting(first);
           return { ok: true, state: state.length === 0 ? state : state.slice(1) };
         }
       }

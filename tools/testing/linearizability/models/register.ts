@@ -1,5 +1,5 @@
 /** An operation on a compare-and-set register. */
-import { impossible, type Model } from "../model.ts";
+import { expecting, type Model } from "../model.ts";
 import { equalValues, keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
@@ -34,12 +34,12 @@ export function register<Value>(
     step: (state, input, output) => {
       switch (input.f) {
         case "read":
-          return output === undefined || equalValues(output, state) ? { ok: true, state } : impossible;
+          return output === undefined || equalValues(output, state) ? { ok: true, state } : expecting(state);
         case "write":
           return { ok: true, state: input.value };
         case "cas": {
           const matches = equalValues(state, input.from);
-          if (output !== undefined && output !== matches) return impossible;
+          if (output !== undefined && output !== matches) return expecting(matches);
           return { ok: true, state: matches ? input.to : state };
         }
       }

@@ -1,5 +1,5 @@
 /** An operation on a set. */
-import { impossible, type Model, type Step } from "../model.ts";
+import { expecting, impossible, type Model, type Step } from "../model.ts";
 import { keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
@@ -59,7 +59,7 @@ export function set(): Model<SetState, SetInput, SetOutput> {
 }
 
 function answer(state: SetState, expected: boolean, output: SetOutput | undefined): Step<SetState> {
-  return output === undefined || output === expected ? { ok: true, state } : impossible;
+  return output === undefined || output === expected ? { ok: true, state } : expecting(expected);
 }
 
 function holdsExactly(state: SetState, values: readonly unknown[]): boolean {

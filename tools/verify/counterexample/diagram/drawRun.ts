@@ -9,7 +9,7 @@ import type { Observation } from "../observation/observe.ts";
 import type { CycleEdge, CycleEvidence, Evidence, ReplayEvidence } from "../../refinement/evidence.ts";
 import type { Detail, Diagram, Mark, Panel } from "./diagram.ts";
 import { completedActions, originalPanel } from "./originalPanel.ts";
-import { findRelevant } from "./relevance.ts";
+import { findRelevant, findViolating } from "./relevance.ts";
 import { rewrittenPanel } from "./rewrittenPanel.ts";
 import { findUnmatched, NOTHING_UNMATCHED, type Unmatched } from "./unmatched.ts";
 
@@ -32,13 +32,17 @@ export interface DrawnRun {
 
 export function drawRun({ title, run, original, problem, evidence, observation }: DrawOptions): DrawnRun {
   const numbers = numberActivations(run, evidence);
-  const unmatched =
-    evidence?.kind === "replay" && evidence.ended ? findUnmatched(run, evidence.steps) : NOTHING_UNMATCHED;
+  const differs = problem.kind !== "invariant";
+  const differsAtEnd = differs && evidence?.kind === "replay" && evidence.ended;
+  const unmatched = differsAtEnd ? findUnmatched(run, evidence.steps) : NOTHING_UNMATCHED;
   const marks = marksOf(evidence, unmatched);
   const headline = headlineOf(problem, observation, run);
   const observed = observedSteps(observation, run);
   const outputs = observation.kind === "missing" ? [observation.expected] : observed.map(({ message }) => message);
-  const relevant = findRelevant(run, evidence, [...outputs.flatMap(({ sender }) => sender ?? []), ...marks.keys()]);
+  const mentioned = differs
+    ? [...outputs.flatMap(({ sender }) => sender ?? []), ...marks.keys()]
+    : findViolating(run, problem);
+  const relevant = findRelevant(run, evidence, mentioned);
   const drawn = (panel: Panel, difference?: DifferenceAt): DrawnRun => ({
     headline,
     diagram: {
@@ -57,7 +61,12 @@ export function drawRun({ title, run, original, problem, evidence, observation }
     case "replay": {
       const difference = differenceAt(evidence);
       const panel = originalPanel({ original, replay: evidence, numbers, marks, unmatched, difference });
-      const finalRemarks: readonly Detail[] = evidence.ended
+      if (!differs)
+        return drawn({
+          ...panel,
+          remarks: [{ text: "It behaves alike, and violates the invariant too.", mark: undefined }],
+        });
+      const finalRemarks: readonly Detail[] = differsAtEnd
         ? [{ text: "The two systems differ at quiescence.", mark: "difference" }]
         : [];
       return drawn({ ...panel, remarks: [...panel.remarks, ...finalRemarks] }, difference);

@@ -1,6 +1,7 @@
 /** Selects the activations that a reader needs to understand a violation. */
 import { type Access, type Activation, enclosing, type SimulatedRun } from "../../../simulator/index.ts";
 import type { Evidence } from "../../refinement/evidence.ts";
+import type { Problem } from "../../verdict.ts";
 
 /** With more, the excerpt of a run would not fit on a screen. */
 const MAX_RELEVANT = 6;
@@ -27,6 +28,20 @@ export function findRelevant(
       if (relevant.size < MAX_RELEVANT) relevant.add(cause);
   }
   return relevant;
+}
+
+/**
+ * Returns the activation after which an invariant fails. For an invariant over the history, returns those that have
+ * handled or sent the clients' latest messages.
+ */
+export function findViolating({ activations, external }: SimulatedRun, { after }: Problem): readonly Activation[] {
+  if (after !== undefined) return activations.filter(({ id }) => id === after);
+  const withClients = external.flatMap(({ event, message }) =>
+    event.kind === "received"
+      ? (message.sender ?? [])
+      : activations.filter(({ cause }) => cause.kind === "message" && cause.message === message),
+  );
+  return withClients.slice(-MAX_RELEVANT);
 }
 
 function readsFrom(reader: readonly Access[], writer: readonly Access[]): boolean {

@@ -19,6 +19,7 @@ const LONGEST_DETAIL = 180;
 export function diagnoseReport(report: VerificationReport, compiled: Compiled): readonly Diagnostic[] {
   const { counterexample, unstableRoute, brokenOutput, caveats, skipped, runs, unfinishedRuns } = report;
   const plan = planSpan(compiled, undefined);
+  const isPlanned = compiled.plans.length > 0;
   const errors = counterexample === undefined ? [] : [diagnoseCounterexample(counterexample, compiled)];
   if (brokenOutput !== undefined) {
     const message = "the rewritten protocol does not start, although the original does";
@@ -67,11 +68,13 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
       ? "the runs did not become quiescent"
       : caveats.some(({ kind }) => kind !== "isolation" && kind !== "unfired timer")
         ? "every run was discarded"
-        : "no run reached it";
+        : isPlanned
+          ? "no run reached it"
+          : "no run completed an operation";
   const unverified =
     runs > 0 || errors.length > 0 || report.reach === undefined
       ? []
-      : [`the rewrite was not verified, because ${reason}`];
+      : [`${isPlanned ? "the rewrite was" : "the invariants were"} not verified, because ${reason}`];
   const gaps = [...skipped, ...hostCalls, ...unverified].map(asNote);
   const isUnverified = runs === 0 && errors.length === 0;
   return [
@@ -88,6 +91,13 @@ export function diagnoseReport(report: VerificationReport, compiled: Compiled): 
 function diagnoseGaps(scenario: readonly string[], isUnverified: boolean, compiled: Compiled): readonly Diagnostic[] {
   if (scenario.length === 0) return [];
   const plan = planSpan(compiled, undefined);
+  if (compiled.plans.length === 0)
+    return [
+      createDiagnostic("RVN435", "verification of the invariants is incomplete", plan, {
+        scenario,
+        ...labelOf(compiled),
+      }),
+    ];
   const warning = createDiagnostic("RVN435", "verification of the rewrite is incomplete", plan, { scenario });
   const needsRuns = compiled.rewrite.roles.some(isRewritten) && !isDisabled(warning, compiled.comments);
   if (!isUnverified || !needsRuns) return [warning];
@@ -133,6 +143,7 @@ function warnOfMisses({ reach }: VerificationReport, { protocol, plans }: Compil
 export function diagnoseFailure(message: string, compiled: Compiled): Diagnostic {
   return createDiagnostic("RVN436", "the verifier ended without a verdict", planSpan(compiled, undefined), {
     scenario: [asNote(message)],
+    ...labelOf(compiled),
   });
 }
 
@@ -147,8 +158,9 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
   const size = clients === undefined ? "" : ` --clients ${String(clients)}`;
   const replay = `riven verify --workload ${workload}${size} --seed ${String(seed)} ${faults ? "--faults" : "--no-faults"}`;
   const blamed = blameIsolation(problem, isolatedSpan(compiled, problem.handler ?? handlers.at(-1)));
-  const help = blamed?.help ?? helpFor(problem, history.length > 0);
+  const help = blamed?.help ?? helpFor(problem, history.length > 0, compiled);
   return createDiagnostic("RVN432", message, blamed?.span ?? planSpan(compiled, handlers.at(-1)), {
+    ...labelOf(compiled),
     ...(blamed && { label: blamed.label }),
     related: handlers.slice(-MAX_HANDLERS).flatMap((handler) => {
       const span = handlerSpan(compiled, handler);
@@ -167,8 +179,8 @@ function diagnoseCounterexample(counterexample: FoundCounterexample, compiled: C
   });
 }
 
-function helpFor({ kind }: Problem, hasHistory: boolean): string {
-  if (kind === "invariant" || kind === "assumption")
+function helpFor({ kind }: Problem, hasHistory: boolean, { plans }: Compiled): string {
+  if (kind === "invariant" || kind === "assumption" || plans.length === 0)
     return "correct the protocol, its clients in `run.ts`, or the declaration.";
   if (kind === "ownership") return "remove the access that the note names from its handler, or the step from the plan.";
   if (kind === "reordering")
@@ -208,9 +220,15 @@ function isolatedSpan({ plans }: Compiled, handler: string | undefined): Span | 
   return own.flatMap(({ components }) => components).flatMap(({ isolated }) => isolated ?? [])[0]?.span;
 }
 
-/** Finds the plan of the role that a `Role.handler` belongs to, or else the first plan. */
-function planSpan({ plans }: Compiled, handler: string | undefined): Span {
+/** Finds the plan of the role that a `Role.handler` belongs to, or else the first plan. Without one, finds a role. */
+function planSpan({ plans, protocol }: Compiled, handler: string | undefined): Span {
   const plan = plans.find(({ role }) => handler?.startsWith(`${role}.`)) ?? plans[0];
-  if (plan === undefined) throw new Error("A protocol without a plan is not verified.");
-  return plan.span;
+  const span = plan?.span ?? (protocol.roles.find(({ external }) => !external) ?? protocol.roles[0])?.nameSpan;
+  if (span === undefined) throw new Error("A protocol without a role is not verified.");
+  return span;
+}
+
+/** The usual labels speak of the plan. */
+function labelOf({ plans }: Compiled): { readonly label?: string } {
+  return plans.length > 0 ? {} : { label: "the build simulates this protocol to check its invariants" };
 }

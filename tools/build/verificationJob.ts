@@ -8,6 +8,8 @@ import {
   nearestConfig,
   outputIndex,
   provedAmong,
+  readImportedFiles,
+  readInputFiles,
   roleModules,
 } from "../../plugin/internal.ts";
 import type { Protocol } from "../../plugin/model/index.ts";
@@ -21,14 +23,43 @@ const SHRINK_RUNS = 300;
 /** Where the output is to run. On threads, a plain service uses none of its components. */
 export type Destination = "threads" | "cluster";
 
+/** Like {@link jobForOutput}, but also checks the invariants of a protocol that runs as written. */
+export function jobForBuild(compiled: CompileResult, destination?: Destination): VerificationJob | undefined {
+  const job = jobForOutput(compiled, destination);
+  const isComplete = job !== undefined && job.isPartial !== true;
+  if (isComplete || compiled.files.length === 0 || !mayHaveInvariants(compiled.folder)) return job;
+  // The invariants of `run.ts` describe the whole system, including its plain services.
+  return compiled.plans.length > 0
+    ? jobForOutput(compiled, "cluster")
+    : describeJob(compiled, [], { onlyInvariants: true });
+}
+
+/**
+ * Only loading `run.ts` tells whether its system has invariants, and that takes a process. A protocol whose modules
+ * have neither of these words needs none.
+ */
+function mayHaveInvariants(folder: string): boolean {
+  const run = findModule(folder, "run.ts");
+  const texts = [...readInputFiles(folder).values(), ...(run === undefined ? [] : readImportedFiles(run).values())];
+  return texts.some((text = "") => /\b(?:Invariant|invariants)\b/.test(text));
+}
+
 /** Returns undefined if nothing that runs at the destination is rewritten. */
 export function jobForOutput(
   compiled: CompileResult,
   destination: Destination = "threads",
 ): VerificationJob | undefined {
-  const { root, folder, protocol, files, schema, plans } = compiled;
   const plain = destination === "threads" ? provedAmong(compiled.services).map(({ name }) => name) : [];
-  if (schema === undefined || plans.every(({ role }) => plain.includes(role)) || files.length === 0) return undefined;
+  return compiled.plans.every(({ role }) => plain.includes(role)) ? undefined : describeJob(compiled, plain);
+}
+
+/** @param plain The services that the job leaves out. */
+function describeJob(
+  { root, folder, protocol, files, schema }: CompileResult,
+  plain: readonly string[],
+  scope: Pick<VerificationJob, "onlyInvariants"> = {},
+): VerificationJob | undefined {
+  if (schema === undefined || files.length === 0 || protocol.roles.length === 0) return undefined;
   const roles = Object.fromEntries(Object.entries(schema.roles).filter(([name]) => !plain.includes(name)));
   const overlay = Object.fromEntries(files.map(({ path, text }) => [join(root, path), text]));
   return {
@@ -39,6 +70,7 @@ export function jobForOutput(
     ...(plain.some((name) => Object.hasOwn(schema.roles, name)) && { isPartial: true, runModule: undefined }),
     budget: buildBudget(protocol),
     shrink: SHRINK_RUNS,
+    ...scope,
   };
 }
 

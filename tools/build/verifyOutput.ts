@@ -12,14 +12,14 @@ import { diagnoseFailure, diagnoseReport } from "./diagnoseReport.ts";
 import { diagnoseRecording } from "./recordedTests.ts";
 import { spawnVerifier } from "./spawnVerifier.ts";
 import { openCacheEntry } from "./verificationCache.ts";
-import { jobFor, jobForOutput, type Destination } from "./verificationJob.ts";
+import { jobFor, jobForBuild, type Destination } from "./verificationJob.ts";
 
 const ROUTING_BUDGET = 1500;
 
 export interface VerifiedOutput {
   /** The output must not be written if any of these is an error. */
   readonly diagnostics: readonly Diagnostic[];
-  /** Absent when nothing is rewritten, or the verifier's process failed. */
+  /** Absent when there is neither a rewrite nor an invariant, or the verifier's process failed. */
   readonly report?: VerificationReport;
   readonly cached: boolean;
 }
@@ -35,7 +35,7 @@ export function verifyOutput(compiled: CompileResult, onStart?: () => void, dest
 }
 
 function verifyFiles(compiled: CompileResult, onStart?: () => void, destination?: Destination): VerifiedOutput {
-  const job = jobForOutput(compiled, destination);
+  const job = jobForBuild(compiled, destination);
   if (job === undefined) return { diagnostics: [], cached: false };
   const entry = openCacheEntry(compiled.folder, job);
   const known = entry.pass;

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { Option } from "commander";
 import { compileCached } from "../../build/compilation.ts";
 import { testableIn, testOnThreads } from "../../build/testOnThreads.ts";
-import { jobForOutput } from "../../build/verificationJob.ts";
+import { jobForBuild } from "../../build/verificationJob.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
   compareEmitted,
@@ -24,7 +24,7 @@ import { buildApplications } from "../inPlace/buildApplications.ts";
 import { withApplications } from "../inPlace/withApplications.ts";
 import type { Outcome } from "../outcome.ts";
 import { describeTests } from "../verify/describeTests.ts";
-import { describeVerification } from "../verify/describeVerification.ts";
+import { describeInvariantRuns, describeVerification } from "../verify/describeVerification.ts";
 
 interface BuildOptions {
   readonly check?: true;
@@ -39,12 +39,12 @@ export function declare(command: RivenCommand): void {
     .description(
       "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
         "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
-        "A plain service is tested on real threads instead. " +
+        "A plain service is tested on real threads instead. Without a plan, only the invariants are tested. " +
         "Writes nothing if the static checker refuses a step or the verifier finds a counterexample.",
     )
     .folderArgument()
     .option("--check", "write nothing, and fail if rewritten/ is out of date")
-    .option("--no-verify", "skip the test against the original")
+    .option("--no-verify", "skip the test against the original, and the invariants")
     .addOption(
       new Option("--watch", "rebuild whenever the protocol, its plan or their imports change").conflicts([
         "check",
@@ -72,15 +72,21 @@ async function build(folder: string, options: BuildOptions, context: Context): P
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {
-  const onStart = (): void => context.progress("verifying the rewritten protocol against the original ...");
+  const onStart = (): void =>
+    context.progress(
+      compiled.plans.length > 0
+        ? "verifying the rewritten protocol against the original ..."
+        : "checking the invariants ...",
+    );
   const verified = options.verify ? verifyOutput(compiled, onStart) : undefined;
   const tested = options.verify
     ? testOnThreads(compiled, (name) => context.progress(`testing ${name} on threads ...`))
     : [];
   const diagnostics = [compiled, verified, ...tested].flatMap((step) => step?.diagnostics ?? []);
   const outcome = writeOrCompare(path, { ...compiled, diagnostics }, options.check === true, context);
-  const isRewritten = jobForOutput(compiled) !== undefined;
-  const { text, result } = describeVerification(verified, context);
+  const job = jobForBuild(compiled);
+  const describe = job?.onlyInvariants ? describeInvariantRuns : describeVerification;
+  const { text, result } = job === undefined ? { text: "", result: null } : describe(verified, context);
   const isBuilt = compiled.files.length > 0 && diagnostics.every(({ severity }) => severity !== "error");
   const restarts =
     isBuilt && compiled.plans.length > 0 ? describePlan(compiled.rewrite).map((role) => role.restarts) : [];
@@ -89,13 +95,13 @@ function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOpt
   const summary = (services.length > 0 ? services : restarts).map((line) => wrap(line, "")).join("\n");
   const tests = describeTests(tested, displayPath(path, context.io.cwd), context.colours);
   const isSkipped = !options.verify && testableIn(compiled).length > 0;
-  const parts = [isRewritten ? text : "", isSkipped ? NOT_TESTED : tests.text, summary, outcome.text];
+  const parts = [text, isSkipped ? NOT_TESTED : tests.text, summary, outcome.text];
   return {
     ...outcome,
     text: parts.filter((part) => part !== "").join("\n\n"),
     result: {
       ...outcome.result,
-      verification: isRewritten ? result : null,
+      verification: result,
       restarts,
       ...(tested.length > 0 && { tests: tests.result }),
     },

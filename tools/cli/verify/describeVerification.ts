@@ -1,7 +1,8 @@
 import type { VerifiedOutput } from "../../build/verifyOutput.ts";
-import { type Colours, count, wrap } from "../../../plugin/diagnostics/index.ts";
+import { type Colours, count, isError, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import { isRecorded } from "../../verify/campaign/workloadNames.ts";
+import type { VerificationReport } from "../../verify/worker/job.ts";
 import type { Context } from "../context.ts";
 import { describeFailing, gradeOf, renderGaps } from "./renderReach.ts";
 
@@ -31,14 +32,47 @@ export function describeVerification(
   const verdict = gradeOf(report);
   // The other caveats are diagnostics.
   const caveats = report.caveats.filter(({ kind }) => ["assumption", "loading", "unfired timer"].includes(kind));
-  const lines = [describeVerdict(verified, colours), ...renderGaps({ ...report, caveats })];
+  const lines = [
+    describeVerdict(verified, colours),
+    ...renderGaps({ ...report, caveats }),
+    ...renderInvariantGaps(report),
+  ];
   return { text: lines.join("\n"), result: { verdict, cached, ...details } };
+}
+
+/** Like {@link describeVerification}, for a protocol without a plan. */
+export function describeInvariantRuns(
+  verified: VerifiedOutput | undefined,
+  context: Context,
+): { readonly text: string; readonly result: object | null } {
+  if (verified === undefined)
+    return { text: "not verified: --no-verify skipped the invariants.", result: { verdict: "skipped" } };
+  const { report, diagnostics } = verified;
+  const described = describeVerification(verified, context);
+  if (report === undefined || report.invariants !== undefined || diagnostics.some(isError)) return described;
+  if (report.skipsInvariants) return { ...described, text: "not verified: the invariants need a driver in run.ts." };
+  return { text: "", result: null };
+}
+
+/** Says what a build has left untested of the invariants that it can check. */
+function renderInvariantGaps({ invariants }: VerificationReport): readonly string[] {
+  if (invariants === undefined || invariants.runsWithFaults > 0) return [];
+  const gap =
+    invariants.runs === 0
+      ? "The invariants are untested, because no run with the clients of run.ts completed an operation on a rewritten path."
+      : "The invariants were not tested under faults. Run `riven verify --faults`, or give the system `simulation: { faults: true }`.";
+  return [wrap(gap, "  ", "    ")];
 }
 
 /** Sums up a verification that has found no error, in one sentence. */
 export function describeVerdict({ report, cached }: VerifiedOutput, colours: Colours): string {
   if (report === undefined || report.runs === 0) return "not verified: no run was compared with the original.";
   const { runs, workloads } = report;
+  if (report.invariants !== undefined && workloads.every((name) => name === "declared")) {
+    const held = `the invariants held in ${count(runs, "run")} with the clients of run.ts${cached ? " (cached)" : ""}.`;
+    const grade = gradeOf(report);
+    return wrap(`${(grade === "not verified" ? colours.red : colours.green)(grade)}: ${held}`);
+  }
   const kinds = [
     "generated clients",
     ...(workloads.some(isRecorded) ? ["recorded calls"] : []),

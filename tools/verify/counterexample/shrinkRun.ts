@@ -11,6 +11,8 @@ export interface ShrinkOptions {
   /** The maximum number of candidate runs. If no client sees the result, as many may look for a run that one sees.
    * A quarter as many may then look for a run of a single client. */
   readonly budget: number;
+  /** No candidate begins after this many milliseconds. Without a limit, the result is the same on every machine. */
+  readonly timeLimit?: number | undefined;
   readonly onShrink?: ((progress: ShrinkProgress) => void) | undefined;
 }
 
@@ -47,7 +49,7 @@ const [FEW, SHARE_OF_SCRIPTS] = [3, 1 / 4];
 export function shrinkRun(
   replayer: RunReplayer,
   failing: VerifiedRun,
-  { budget: offered, onShrink }: ShrinkOptions,
+  { budget: offered, timeLimit = Infinity, onShrink }: ShrinkOptions,
 ): ShrunkRun {
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
@@ -55,11 +57,12 @@ export function shrinkRun(
   let budget = Math.ceil(offered * share);
   let [tried, runaways] = [0, 0];
   let smallest = failing;
+  const deadline = performance.now() + timeLimit;
   const maxSteps = STEP_FACTOR * (failing.run?.steps ?? EXTRA_STEPS) + EXTRA_STEPS;
   const family = failing.problem && familyOf(failing.problem.kind);
 
   const runCandidate = (setup: RunSetup, choices?: Choices, options?: VerifyRunOptions): VerifiedRun | undefined => {
-    if (runaways >= MAX_RUNAWAYS) return undefined;
+    if (runaways >= MAX_RUNAWAYS || performance.now() >= deadline) return undefined;
     tried++;
     const result = replayer.verify(setup, choices, { ...options, maxSteps });
     if (result.ranAway) runaways++;

@@ -15,6 +15,8 @@ export interface VerificationJob {
   readonly runModule: string | undefined;
   /** The rewrite has further roles than the specification. */
   readonly isPartial?: true;
+  /** Nothing is rewritten, so only the runs that check invariants are made. */
+  readonly onlyInvariants?: true;
   readonly rewrittenModule: string;
   /** File contents that override the disk: the compiler's output, which is written only if it passes. */
   readonly overlay: { readonly [path: string]: string };
@@ -29,6 +31,8 @@ export interface VerificationJob {
 export interface VerificationReport extends Totals {
   /** The reasons why the original, or one of its workloads, could not be run. */
   readonly skipped: readonly string[];
+  /** Present if the clients of `run.ts` have invariants to check. It counts the runs that did. */
+  readonly invariants?: { readonly runs: number; readonly runsWithFaults: number };
   readonly counterexample?: FoundCounterexample;
   readonly unstableRoute?: UnstableRoute;
   /** The error that prevented the rewritten system from loading or starting, although the original did. */

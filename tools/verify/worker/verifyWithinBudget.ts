@@ -1,7 +1,15 @@
 /** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
+import { allInvariants, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
+import { total } from "../../collections.ts";
 import { abbreviate } from "../abbreviate.ts";
-import { exactReplay, type Stage, totalsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
+import {
+  exactReplay,
+  type Stage,
+  totalsOf,
+  type VerifiedStage,
+  MAX_STEPS,
+  verifyStages,
+} from "../campaign/campaign.ts";
 import {
   explainCounterexample,
   shrinkIfRepeatable,
@@ -11,7 +19,7 @@ import {
 import type { Diagram, Panel } from "../counterexample/diagram/diagram.ts";
 import { excerptOf } from "../counterexample/diagram/excerpt.ts";
 import { describeKind } from "../counterexample/observation/headline.ts";
-import type { Problem, Violation } from "../verdict.ts";
+import { comparedRuns, type Problem, type Violation } from "../verdict.ts";
 import { isRecorded, type WorkloadName } from "../campaign/workloadNames.ts";
 import { findStartFailure, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
@@ -32,6 +40,8 @@ const STEPS_PER_LONG_OPERATION = 24;
 
 /** Only handlers that are slow by design, such as those that hash passwords, reach this limit before the budget. */
 const MILLISECONDS = 90_000;
+/** An invariant over large states can make each run take seconds, and the process must end with a verdict. */
+const SHRINKING_MILLISECONDS = 45_000;
 
 /** A counterexample that could not be shrunk may have hundreds of events; the last ones are next to the difference. */
 const LONGEST_HISTORY = 10;
@@ -43,20 +53,25 @@ export type OnShrunk = (run: Counterexample & { system: SystemDefinition; rewrit
 export function verifyWithinBudget(
   workloads: readonly Workload[],
   rewritten: RewrittenSystem,
-  { budget, shrink, fatal = [] }: Pick<VerificationJob, "budget" | "shrink" | "fatal">,
+  {
+    budget,
+    shrink,
+    fatal = [],
+    onlyInvariants,
+  }: Pick<VerificationJob, "budget" | "shrink" | "fatal" | "onlyInvariants">,
   onShrunk?: OnShrunk,
 ): Omit<VerificationReport, "inputs"> {
   const stages: Stage[] = [];
   const skipped: string[] = [];
-  const affordable = workloads.filter(({ name }) => name !== "long" || budget >= LONG_BUDGET);
-  const total = affordable.reduce(
-    (sum, { name }) => sum + (isRecorded(name) ? 0 : SHARES[name].healthy + SHARES[name].faulty),
-    0,
-  );
+  const checking = workloads.filter(({ name, system }) => name === "declared" && allInvariants(system).length > 0);
+  const affordable = onlyInvariants
+    ? checking
+    : workloads.filter(({ name }) => name !== "long" || budget >= LONG_BUDGET);
+  const shares = total(affordable, ({ name }) => (isRecorded(name) ? 0 : SHARES[name].healthy + SHARES[name].faulty));
   const tests = affordable.filter(({ name }) => isRecorded(name)).length;
   const shareOf = (name: WorkloadName, faults: boolean): number => {
     const kind = faults ? "faulty" : "healthy";
-    return isRecorded(name) ? RECORDED_SHARES[kind] / tests : SHARES[name][kind] / total;
+    return isRecorded(name) ? RECORDED_SHARES[kind] / tests : SHARES[name][kind] / shares;
   };
   for (const { name, system } of affordable) {
     const inOriginal = findStartFailure(system, undefined);
@@ -86,13 +101,27 @@ export function verifyWithinBudget(
     }
   }
   const verified = verifyStages(stages);
-  const report = { ...totalsOf(verified, workloads), skipped };
+  const report = {
+    ...totalsOf(verified, workloads),
+    skipped,
+    ...(checking.length > 0 && { invariants: countChecks(verified) }),
+  };
   const last = verified.at(-1);
   const violation = last?.violations[0];
   if (last === undefined || violation === undefined) return report;
-  const shrunk = shrinkIfRepeatable({ ...last.options, budget: shrink }, violation)?.counterexample;
+  const shrunk = shrinkIfRepeatable(
+    { ...last.options, budget: shrink, timeLimit: SHRINKING_MILLISECONDS },
+    violation,
+  )?.counterexample;
   if (shrunk !== undefined) onShrunk?.({ ...shrunk, system: last.options.system, rewritten });
   return { ...report, counterexample: explain(last, violation, shrunk) };
+}
+
+function countChecks(stages: readonly VerifiedStage[]): NonNullable<VerificationReport["invariants"]> {
+  const declared = stages.filter(({ name }) => name === "declared");
+  const faulty = declared.filter(({ options }) => options.faults === true);
+  const runsOf = ({ coverage }: VerifiedStage): number => comparedRuns(coverage);
+  return { runs: total(declared, runsOf), runsWithFaults: total(faulty, runsOf) };
 }
 
 function explain(

@@ -51,10 +51,11 @@ test.each(SHRUNK)(
   },
 );
 
-test("leaves a run unchanged when the budget is 0", async () => {
+test("leaves a run unchanged when the budget or the time limit is 0", async () => {
   const systems = await load("acks-without-key");
-  const { effort } = shrink(systems, 0);
+  const { effort, seed } = shrink(systems, 0);
   expect(effort).toMatchObject({ tried: 0, stepsAfter: effort.stepsBefore });
+  expect(shrinkViolation({ ...systems, budget: 1000, timeLimit: 0 }, { seed }).effort).toEqual(effort);
 });
 
 test("finds no violation in the original", async () => {

@@ -45,6 +45,7 @@ const guide = [
       "operate",
       "call",
       "ports",
+      "own-transport",
       "in-place",
       "service",
       "sockets",

@@ -1,12 +1,15 @@
-import { Node, Scope, SyntaxKind, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
+import { Node, Scope, SyntaxKind, type ClassDeclaration, type PropertyDeclaration, type Type } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { addModifier, hide } from "../../syntax/source/modifierEdits.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import type { Check, LanguageCheck } from "../check.ts";
+import { assignmentTo, type Check, type LanguageCheck } from "../check.ts";
 import { hasTrigger, type RoleCode } from "../../read/roleCode.ts";
+import { isOfStandardLibrary } from "../../syntax/isOfStandardLibrary.ts";
 import { isAssigned } from "../../syntax/references.ts";
 import { declaredFields, type FieldNode } from "../../read/readFields.ts";
+
+const OWN_TRANSPORT = "node_modules/riven/docs/guides/own-transport.md";
 
 /** Reports static state, decorated `#` members and public fields (RVN106, RVN109, RVN111). */
 export const validateMembers: LanguageCheck = (check) => {
@@ -66,12 +69,34 @@ function reportPublicField(field: FieldNode, node: ClassDeclaration, code: RoleC
     use.getSymbol()?.getValueDeclaration()?.compilerNode === field.compilerNode;
   if (check.find(`accesses the property ${name}`, isUse).some(isOfHelper)) return;
   const message = `the mutable field \`${code.role.name}.${name}\` is public`;
+  const isReplaced = Node.isPropertyDeclaration(field) && assignmentTo(field, code, check) !== undefined;
+  // Hiding a transport would leave the role without a way to send.
+  if (!isReplaced && mayBeTransport(field.getType().getNonNullableType()))
+    return check.report("RVN111", message, field.getNameNode(), {
+      scenario: ["Riven constructs each role itself, so the application cannot assign this field."],
+      help: `if the field connects the node to a network, remove the decorators from this class, and write a role that connects it, as ${OWN_TRANSPORT} shows. Otherwise, make the field private or \`readonly\`.`,
+    });
   const isOfInterface = node
     .getImplements()
     .some((implemented) => implemented.getType().getProperty(name) !== undefined);
   const scope = node === code.role.node ? "private" : "protected";
   const fix = { title: `Make \`${name}\` ${scope}`, edits: [hide(field, scope, check.open.root)] };
   check.report("RVN111", message, field.getNameNode(), { fixes: isOfInterface ? [] : [fix] });
+}
+
+/** Tests for a function, or for an interface with a method. Collections and dates are data. */
+function mayBeTransport(type: Type): boolean {
+  const symbol = type.getSymbol();
+  if (type.getCallSignatures().length > 0) return true;
+  if (
+    symbol === undefined ||
+    type.isClass() ||
+    symbol.getDeclarations().some(({ compilerNode }) => isOfStandardLibrary(compilerNode))
+  )
+    return false;
+  return type
+    .getProperties()
+    .some((member) => member.getValueDeclaration()?.getType().getCallSignatures()[0] !== undefined);
 }
 
 function isHashNamed(member: PropertyDeclaration): boolean {

@@ -33,6 +33,16 @@ export { listJournalEntries } from "./parts/durable/durability/readJournal.ts";
 export { DurableState } from "./parts/durable/durability/durableState.ts";
 export { describeProblems, inspectData, quote, readRecords } from "./parts/durable/durability/inspectData.ts";
 export type { JournalEntry } from "./state/journals.ts";
+export {
+  APPLIED,
+  BlockWriter,
+  FORWARDS,
+  forwardsAfter,
+  type LoggedForward,
+  type StoredStream,
+  type StoredStreams,
+  streamName,
+} from "./state/loggedForwards.ts";
 export { ComponentHost } from "./host/componentHost.ts";
 export type { Watchdog } from "./host/hostOptions.ts";
 export type { HostCounters } from "./host/counters.ts";
@@ -68,7 +78,7 @@ export { ownerOf } from "./wire/routing/ownerOf.ts";
 export { dataOfError } from "./system/errors.ts";
 export { withRoutesOf } from "./threads/selectService.ts";
 export { evaluateKey } from "./threads/plain/describePlain.ts";
-export { partitionOf } from "./wire/routing/partitionOf.ts";
+export { partitionOf, partitionOfMessage } from "./wire/routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./wire/routing/roleHandlers.ts";
 export type {
   ComponentRoute,
@@ -119,6 +129,8 @@ export {
   hasHadMigration,
   LAYOUT_FILE,
   layoutOf,
+  listLoggedStreams,
+  listPartitions,
   readLayout,
   writeLayout,
 } from "./parts/durable/storage/layout.ts";

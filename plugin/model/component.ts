@@ -79,6 +79,8 @@ export interface Forward {
   readonly yields?: Yield;
   /** @defaultValue "once" */
   readonly channel?: Channel;
+  /** The sender stores the forward in its log, and repeats it after a crash. See rules/composition/loggedForwards.ts. */
+  readonly isLogged?: true;
   /**
    * On an acknowledged channel, a captured or hoisted value that makes the forward a no-op unless it exceeds the value
    * of every earlier forward. If absent, every forward may have an effect.

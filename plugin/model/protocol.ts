@@ -262,7 +262,10 @@ export interface Role {
    * Code that can tell durable state from its restored copy. The components that have durable state then restart
    * together.
    */
-  readonly observesRestart?: RestartObservation;
+  readonly observesRestart?: RestartObservation & {
+    /** The durable fields whose objects some code certainly observes. */
+    readonly fields: readonly string[];
+  };
   /** Present if the author has declared the entries of some fields to be isolated. */
   readonly isolated?: {
     readonly fields: readonly string[];

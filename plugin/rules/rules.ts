@@ -27,6 +27,7 @@ import { handOver } from "./decoupling/handOver.ts";
 import { sharedForwards } from "./composition/sharedForwards.ts";
 import { separateRestarts } from "./composition/separateRestarts.ts";
 import { isolatedListeners } from "./composition/isolatedEntries.ts";
+import { loggedForwards } from "./composition/loggedForwards.ts";
 import { oneLog } from "./composition/oneLog.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
@@ -58,6 +59,7 @@ export const compositionRules: readonly CompositionRule[] = [
   durableHelpers,
   channelShapes,
   sharedForwards,
+  loggedForwards,
   oneLog,
   forwardedRecords,
   forwardedReads,

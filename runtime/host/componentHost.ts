@@ -86,7 +86,7 @@ export class ComponentHost extends HostAssembly {
       return this.#deliverWithoutHandler(message, from, refusal);
 
     const event = this.#eventOf(message, handler, from);
-    coordination?.begin(message, event);
+    coordination?.begin?.(message, event);
     const outcome = this.run(event, burst);
     const { result } = this.activations;
     if (outcome === "stopped") return undefined; // The sender must not learn that its forward was applied.

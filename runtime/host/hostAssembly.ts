@@ -8,6 +8,7 @@
  * | `await peer.ask(m)` | scheduler | runs promise callbacks (*reactions*) and timers as activations |
  * | `@Durable() count` | log and *membrane* | stores the writes, which the membrane records and can undo |
  * | `moves: ["log"]` | channels | carry the messages between the components of a node (*forwards*) in order |
+ * | `moves: ["store"]`, if `main` has a log too | coordination | stores the forwards in that log, and repeats them after a crash |
  * | `by: "id"` | ownership check | stops a partition that touches the entry of another |
  * | a write to a field that all partitions read | coordination | runs that handler on all of them, in a *round* |
  * | `borrows: ["transfer"]` | coordination | runs `transfer` on the coordinator, on copies of entries (a *loan*) |
@@ -30,11 +31,11 @@ import { Problems } from "./problems.ts";
 import { Turns } from "./turns.ts";
 import { Outbox } from "./outbox.ts";
 import type { LenderStorage, LoanInput, Participant, CoordinationContext } from "./interfaces/participant.ts";
-import type { EntryPoint, LoanSteps, StepOutcome, HandlerPermissions } from "./interfaces/step.ts";
+import type { EntryPoint, LoanSteps, SendPolicy, StepOutcome, HandlerPermissions } from "./interfaces/step.ts";
 import { InstanceEvent } from "./interfaces/instanceEvent.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent, DeployedHandler } from "../system/deployment.ts";
-import { printInstance, type DeployedInstance } from "../wire/address.ts";
+import { printInstance, printLogical, type DeployedInstance } from "../wire/address.ts";
 import { CoordinatorOfPartitions, sealedReplies } from "../system/coordinationLayout.ts";
 import { requestMethodOf } from "../wire/routing/roleHandlers.ts";
 import {
@@ -102,6 +103,8 @@ export function entryNamed(name: string, scope?: HandlerPermissions): EntryPoint
 }
 
 const CONTINUATION = entryNamed("a continuation");
+
+const SILENT: SendPolicy = { ofMessage: () => ({ leaves: false }), ofReply: () => ({ leaves: false }) };
 
 /** A handler of the component, or a coordination method that replaces it. */
 export interface HostedHandler extends EntryPoint {
@@ -500,8 +503,7 @@ export abstract class HostAssembly {
       frozen,
       isolated,
       foreign,
-      // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
-      undoesFaults: (this.coordination?.own?.length ?? 0) > 0 || loansNeedViews,
+      undoesFaults: this.coordination?.undoesFaults === true || loansNeedViews,
     });
   }
 
@@ -556,8 +558,10 @@ export abstract class HostAssembly {
     return new Map(hosted.map((handler) => [handler.name, handler]));
   }
 
-  #isDirect({ ask, yields, parks, wakes }: DeployedHandler): boolean {
-    return (this.coordination ?? this.front ?? this.precomputed ?? ask ?? yields ?? parks ?? wakes) === undefined;
+  #isDirect({ name, ask, yields, parks, wakes }: DeployedHandler): boolean {
+    const mayBypass = this.coordination?.allowsBursts === true && coordinationKind(name) === undefined;
+    const coordination = mayBypass ? undefined : this.coordination;
+    return (coordination ?? this.front ?? this.precomputed ?? ask ?? yields ?? parks ?? wakes) === undefined;
   }
 
   /** Every participant has channels, so `#openChannels` reports a missing part. */
@@ -575,8 +579,18 @@ export abstract class HostAssembly {
         const reference = this.references.find(address);
         return reference && NodeReference.targetOf(reference).node;
       },
+      outbox: this.outbox,
       forward: (message) => this.outbox.forward(message),
       run: (name, method) => void this.run(new InstanceEvent(entryNamed(name), method)),
+      runSilently: (name, sender, payload) => {
+        const [handler, from] = [this.handlers.get(name), this.references.find(sender)];
+        if (handler === undefined || from === undefined)
+          return context.crash(
+            new Error(`${printInstance(instance)} cannot repeat ${name} from ${printLogical(sender)}.`),
+          );
+        const event = new InstanceEvent(handler, handler.method);
+        this.run(Object.assign(event, { from, payload: encodedOf(payload), sendPolicy: SILENT }));
+      },
       logsLoan: () => this.durability?.logsLoan(),
       recoveries: () => ((this.hasNodeRunBefore ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
       dropTimers: () => {
@@ -613,14 +627,14 @@ export abstract class HostAssembly {
   #openStorage(): ActivationLog | undefined {
     const { parts, instance, storage } = this.options;
     const { role, deployed } = this.routes;
-    const own = this.coordination?.own ?? [];
+    const { own = [], ofRecords } = this.coordination ?? {};
     const protocolStores = deployed.durable.length > 0 || this.#journals !== undefined;
-    const runtimeStores = deployed.route.remembersStart === true || own.length > 0;
+    const runtimeStores = deployed.route.remembersStart === true || own.length > 0 || ofRecords !== undefined;
     if (role.external || !(protocolStores || runtimeStores)) return undefined;
     const { Durability } = requirePart(parts, "durable", instance);
     if (storage === undefined)
       throw new Error(`${printInstance(instance)} has durable state, and was given no storage.`);
-    return new Durability(deployed.durable, storage(), this.#journals ?? this.#createJournals(), own);
+    return new Durability(deployed.durable, storage(), this.#journals ?? this.#createJournals(), own, ofRecords);
   }
 
   #createJournals(): Journals {

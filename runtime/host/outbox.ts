@@ -171,10 +171,10 @@ export class Outbox implements MessageSender {
     return handler.ask === undefined || handler.internal ? undefined : this.#awaitReply(target, handler.ask, index);
   }
 
-  /** Sends a message of the coordination protocol, on an ordered channel. */
+  /** Sends a message of the coordination protocol, by default on an ordered channel. */
   forward(parts: MessageParts): void {
     if (!this.#isOpen) refuseOutsideHandler(parts.destination.role, parts.handler);
-    this.add(createMessage({ ...parts, stream: this.#streams.ordered }));
+    this.add(createMessage({ stream: this.#streams.ordered, ...parts }));
   }
 
   /** Sends a message from a front to the instance that handles it, with its sender and the address of its reply. */

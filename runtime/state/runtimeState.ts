@@ -21,5 +21,16 @@ export interface RuntimeState {
   written(): void;
 }
 
+/**
+ * Runtime state that changes with most activations. It is stored once for each record, which costs less, and is as
+ * atomic: a record ends only between two activations.
+ */
+export interface RecordState extends Pick<RuntimeState, "slot" | "report"> {
+  /** Follows each activation that has committed, or has been undone. */
+  endActivation(): void;
+  /** Brings the slot up to date, and returns whether there are changes to report. */
+  endRecord(hasOtherChanges: boolean): boolean;
+}
+
 /** An input in the form in which the log stores it. */
 export type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array, clock?: number];

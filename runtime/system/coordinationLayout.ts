@@ -10,7 +10,7 @@
  * sides need handlers for that, such as `prepare` and `vote`.
  */
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
-import type { DeployedComponent, DeployedHandler } from "./deployment.ts";
+import type { DeployedComponent, DeployedHandler, DeployedRole } from "./deployment.ts";
 import type {
   HandlerRoute,
   LoanRoute,
@@ -71,8 +71,8 @@ export function replicationOf(
 }
 
 /**
- * Lists the implicit handlers: the control messages of the barrier, and replicated timers, which are delivered as
- * messages.
+ * Lists the implicit handlers: the control messages of the barrier and of logged forwards, and replicated timers, which
+ * are delivered as messages.
  */
 export function coordinationHandlers(
   routes: RoleRoutes,
@@ -100,7 +100,24 @@ export function coordinationHandlers(
       ...(readsClock ? [to("clock", index)] : []),
     ];
   });
-  return [...timers, ...own];
+  const ofLogs = components.flatMap(({ name }, index) => {
+    // The repeated forwards must precede the new ones, so both share a channel.
+    const first = Object.values(routes.handlers).find(({ component, logged }) => component === name && logged);
+    const kinds = first === undefined ? [] : (["repeat", "release"] as const);
+    return kinds.map((kind) => ({
+      ...forward(coordinationHandler(kind, name), index, undefined),
+      channel: first?.channel,
+    }));
+  });
+  return [...timers, ...own, ...ofLogs];
+}
+
+/** Lists the components whose forwards a component logs. */
+export function loggedReceivers(
+  { components }: Pick<DeployedRole, "components">,
+  sender: string,
+): readonly DeployedComponent[] {
+  return components.filter(({ route }) => route.logged?.by === sender);
 }
 
 /** Diverts a handler's messages to the role's front, if they pass through one. Only siblings can use the second route. */

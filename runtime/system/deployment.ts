@@ -69,6 +69,7 @@ export interface DeployedHandler {
   readonly parks?: HandlerRoute["parks"];
   readonly wakes?: HandlerRoute["wakes"];
   readonly yields?: HandlerRoute["yields"];
+  readonly logged?: HandlerRoute["logged"];
   readonly broadcast?: HandlerRoute["broadcast"];
   readonly level?: HandlerRoute["level"];
   /** Defined when every partition of a component runs the handler. */

@@ -218,6 +218,7 @@ function deployHandlers(
       channel,
       above,
       yields: route.yields,
+      logged: route.logged,
       broadcast: route.broadcast,
       level: route.level,
       parks,

@@ -22,9 +22,10 @@ import { ALL_INITIAL_TIMERS } from "../../decorators/conventions.ts";
  * - `commit`: their last part, with which the partition applies them.
  * - `resume`: a round of loans is over.
  * - `escalate`: a partition passes on a message that needs a loan.
+ * - `repeat`: no coordinator, but the sender of logged forwards, retransmits some. It too ends with a `release`.
  */
 export type CoordinationKind =
-  "prepare" | "vote" | "clock" | "release" | "lend" | "widen" | "piece" | "commit" | "resume" | "escalate";
+  "prepare" | "vote" | "clock" | "release" | "lend" | "widen" | "piece" | "commit" | "resume" | "escalate" | "repeat";
 
 /** A sender's question whether its earlier messages were handled, and the answer. Both queue like ordinary messages. */
 export const FENCE = "(fence)";

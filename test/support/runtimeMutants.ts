@@ -15,7 +15,10 @@ import {
 } from "../../runtime/index.ts";
 import { LoanRound } from "../../runtime/parts/coordination/loans/loanRound.ts";
 import { PartitionParticipant } from "../../runtime/parts/coordination/barriers/partitionParticipant.ts";
+import { ForwardCount } from "../../runtime/parts/coordination/channels/forwardCount.ts";
+import { ForwardLog } from "../../runtime/parts/coordination/channels/forwardLog.ts";
 import { Durability } from "../../runtime/parts/durable/durability/durability.ts";
+import { Activations } from "../../runtime/host/activations.ts";
 import { Outbox } from "../../runtime/host/outbox.ts";
 import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
 import { ACKNOWLEDGEMENT } from "../../runtime/wire/reservedHandlers.ts";
@@ -327,6 +330,54 @@ function duplicates(isAffected: (packet: Packet) => boolean): Mutant {
     };
   };
 }
+
+// Logged forwards
+
+/** A sender omits its forwards from the record of their activation, and stores them with its next record. */
+export const logsForwardsLate = patchHosts(({ coordination }) => {
+  if (!(coordination instanceof ForwardLog)) return;
+  const endRecord = coordination.endRecord.bind(coordination);
+  let isLate = false;
+  coordination.endRecord = (hasOtherChanges) => hasOtherChanges && (isLate = !isLate) && endRecord(hasOtherChanges);
+});
+
+/** A receiver stores the effects of its forwards with a count that is one too low. */
+export const countsForwardsLate = patchHosts(({ coordination }) => {
+  if (!(coordination instanceof ForwardCount)) return;
+  const { slot } = coordination;
+  coordination.report = (to) => {
+    const applied = slot.value as number;
+    slot.value = applied - 1;
+    to.field(slot);
+    slot.value = applied;
+  };
+});
+
+/** A restarted receiver counts the repeated forwards without running them. */
+export const skipsRepeatedForwards = patchHosts(({ coordination }) => {
+  if (!(coordination instanceof ForwardCount)) return;
+  const advance = coordination.advance.bind(coordination);
+  coordination.advance = () => overrideDuring(Activations.prototype, { step: countOnly }, advance);
+  const countOnly = (): "committed" => (coordination.endActivation(), "committed");
+});
+
+/** A restarted receiver handles its direct inputs before the repeated forwards. */
+export const servesBeforeForwards = patchHosts(({ coordination }) => {
+  if (coordination instanceof ForwardCount) coordination.gate.release();
+});
+
+/** A sender drops a forward from its log once it has sent it. */
+export const dropsSentForwards = patchHosts(({ coordination, channels }) => {
+  if (!(coordination instanceof ForwardLog) || channels === undefined) return;
+  const [acknowledged, { pass }] = [coordination.acknowledged.bind(coordination), channels];
+  coordination.acknowledged = () => undefined;
+  override(channels, {
+    pass(messages) {
+      pass(messages);
+      for (const message of messages) acknowledged(message);
+    },
+  });
+});
 
 // Coordination
 

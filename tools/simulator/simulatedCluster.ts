@@ -39,7 +39,7 @@ export type Command =
   | { readonly kind: "fire"; readonly handler: string }
   /** A coordinator repeats a round that an earlier incarnation decided. */
   | { readonly kind: "repeat"; readonly round: number }
-  /** A coordinator takes the next step of a round that had to wait. */
+  /** A coordinator takes the next step of a round that had to wait, or a receiver runs a repeated forward. */
   | { readonly kind: "advance"; readonly handler: string }
   | { readonly kind: "expire"; readonly timer: PendingTimer }
   | { readonly kind: "request"; readonly operation: number; readonly choose?: Choose };
@@ -147,11 +147,16 @@ export class SimulatedCluster<Owner> {
     const orders = isRound ? permutableOrders(this.#deployment, current.host) : undefined;
     if (command.kind === "expire") this.#expire(instance, current.clock, command.timer);
     const firing = this.#recorder.take();
+    const forwards: Message[] = [];
     const run = (): unknown => {
       this.#command = command;
       const result = execute(current.host, command);
       this.#command = undefined;
-      for (const message of turns.batch) if (!current.owners.has(message)) current.owners.set(message, owner);
+      for (const message of turns.batch) {
+        if (current.owners.has(message)) continue;
+        current.owners.set(message, owner);
+        if (message.stream !== undefined) forwards.push(message);
+      }
       return result;
     };
     const returned = this.#interceptor.execute({ instance, storage }, () => turns.within(run));
@@ -192,6 +197,9 @@ export class SimulatedCluster<Owner> {
       failure,
       position: hasDecided ? current.lastDecision : position,
       wroteRecord,
+      logged: forwards.filter(
+        ({ handler }) => this.#deployment.roles.get(instance.role)?.handlers.get(handler)?.logged,
+      ),
       appended,
     };
   }

@@ -23,6 +23,7 @@ import { Moves, type Move } from "./moves.ts";
 import { Network, type Arrival, type Packet } from "./network.ts";
 import { OneShots } from "./host/oneShots.ts";
 import { ExternalNodes } from "./externalNodes.ts";
+import { RepeatedForwards } from "./repeatedForwards.ts";
 import { Rounds } from "./rounds.ts";
 import {
   type Activation,
@@ -94,6 +95,7 @@ class Simulation {
   readonly #activations: Activations;
   readonly #departures: Departures;
   readonly #rounds: Rounds;
+  readonly #repeated: RepeatedForwards;
   readonly #problems: string[] = [];
   /** The step in which each message arrived that could not be handled at once. */
   readonly #arrivals = new Map<Message, number>();
@@ -138,6 +140,7 @@ class Simulation {
         return new SimulatedClient(instance, operations, profile?.hasOpenLoopClients === true ? operations : window);
       });
     this.#rounds = new Rounds(deployment, this.#cluster);
+    this.#repeated = new RepeatedForwards(this.#cluster);
     this.#activations = new Activations(deployment, this.#incarnations);
     const shared = {
       deployment,
@@ -151,6 +154,7 @@ class Simulation {
     const onRestart = (node: DeployedNode): void => {
       this.#forwards.noteRestart(node);
       this.#rounds.noteRestart(node);
+      this.#repeated.noteRestart(node);
     };
     this.#injector = profile && new FaultInjector({ ...shared, faults: profile, ledger: this.#ledger, onRestart });
     this.#external = new ExternalNodes({
@@ -455,6 +459,8 @@ class Simulation {
     // One vote may let the loans of several activations run.
     for (let due = this.#rounds.due(instance); due !== undefined; due = this.#rounds.due(instance))
       this.#runStep(due, instance, due.handler, { kind: "advance", handler: due.handler });
+    for (let due = this.#repeated.take(instance); due !== undefined; due = this.#repeated.take(instance))
+      this.#runStep(due.activation, instance, due.handler, { kind: "advance", handler: due.handler });
   }
 
   #runStep(activation: Activation, instance: DeployedInstance, handler: string, command: Command): void {
@@ -480,6 +486,7 @@ class Simulation {
     this.#oneShots.noteStep(activation, step);
     work.fragment = fragment;
     activation.fragments.push(fragment);
+    this.#repeated.noteStep(activation, fragment, step);
     this.#rounds.noteFragment(instance, activation, progress);
     this.#release(work, instance, step.sent);
     this.#sendReports(instance);

@@ -36,7 +36,7 @@ import { heldBy } from "./instances.ts";
 
 export interface Recovery {
   readonly opaque: readonly OpaqueConstruct[];
-  readonly observation: RestartObservation | undefined;
+  readonly observation: AnalysedRole["observesRestart"];
   readonly unrestored: Unrestored;
 }
 
@@ -77,6 +77,7 @@ export function examineRecovery(
   }
   const opaque: OpaqueConstruct[] = [];
   const observations: RestartObservation[] = [];
+  const observed = new Set<string>();
   for (const field of durable) {
     for (const object of heldBy(instance, field)) {
       const lost = lostContent(object, `\`${field}\``, role);
@@ -84,14 +85,16 @@ export function examineRecovery(
       const hasTwin = reconstructed.has(object) || unchanging.has(object);
       const found = hasTwin || !isRestoredExactly(object) ? observationsOf(object, `\`${field}\``) : [];
       observations.push(...found);
+      if (found.some(({ isSuspected }) => isSuspected !== true)) observed.add(field);
       // Restarting together does not help for an initial object. A partition starts with a copy of it, and a component
       // constructs it again if it does not log the field, or has lost its first snapshot.
       if (first.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
     }
   }
+  const observation = observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0];
   return {
     opaque,
-    observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0],
+    observation: observation && { ...observation, fields: [...observed] },
     unrestored: durable.flatMap((field) =>
       heldBy(instance, field).flatMap((object) =>
         findUnrestored(object, field, rebuilt.has(object), sources.get(object)),

@@ -38,6 +38,7 @@ import { indented, printObject, printStrings } from "../text/objects.ts";
 import type { KeyCode } from "./keyCode.ts";
 import { continuesIn } from "./continuesIn.ts";
 import { printBorrows, printLending } from "./loanRoutes.ts";
+import { isLogged, printLogged } from "./loggedRoutes.ts";
 import { printOwners } from "./owners.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
 import { printUnordered } from "./unorderedRoutes.ts";
@@ -166,6 +167,7 @@ function printComponent(
       : [`durable: ${printStrings(new Set(fields.map((field) => memberOfField(field.name))))}`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...(fields.length > 0 && role.observesRestart !== undefined ? ["observesRestart: true"] : []),
+    ...printLogged(role, component),
     ...(component.restartsAlone ? ['restart: "alone"'] : []),
     ...(continues === false ? [] : [`continues: ${JSON.stringify(continues)}`]),
     ...printOwners(role, component, fields, names),
@@ -236,6 +238,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     const reader = readerOfForward(shape, names);
     return printRoute(shape.forward.name, component, shape.route, reader, [
       ...printInternal(shape, reader),
+      ...(isLogged(component, shape) ? ["logged: true"] : []),
       ...printHandOff(shape, component),
       ...printReplicated(role, component, shape.forward.name),
     ]);

@@ -48,7 +48,7 @@
  * - Channel order. All `@Fifo` messages of a sender enter at one instance, whose order τ preserves, and no fragment
  *   sends one.
  *
- * `forwardedRecords.ts` and `forwardedReads.ts` extend the argument to crashes.
+ * `forwardedRecords.ts`, `forwardedReads.ts` and `loggedForwards.ts` extend the argument to crashes.
  */
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { findPath, type Causes } from "../../analysis/footprints/inferStaleReads.ts";

@@ -30,7 +30,7 @@
  * - No dependant writes durable state in S. That record would survive d's, which precedes it in the original's log.
  *
  * A forward that hands an entry over needs no condition. It is the first access under its key in the incarnation, so
- * all that it reads is stable (`decoupling/handOver.ts`).
+ * all that it reads is stable (`decoupling/handOver.ts`). `loggedForwards.ts` covers the receivers of logged forwards.
  */
 import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
@@ -41,14 +41,14 @@ import type { Composition, CompositionRule } from "../rule.ts";
 import { cannotMove, requestOf } from "../wording.ts";
 import { edgesOf, type ChannelEdge } from "./channelGraph.ts";
 import { dependantsOf, findOutput } from "./forwardedRecords.ts";
-import { durableWritesOf } from "./startupDurability.ts";
+import { durableWritesOf, writesLoggedBy } from "./startupDurability.ts";
 
 export const forwardedReads: CompositionRule = {
   name: "forwarded reads",
   needsValidPlan: true,
   check: (composition) =>
     edgesOf(composition.components)
-      .filter(({ forward }) => forward.channel !== "reliable")
+      .filter(({ to, forward }) => forward.channel !== "reliable" && !to.forwards.some(({ isLogged }) => isLogged))
       .flatMap((edge) => check(composition, edge))
       .slice(0, 1),
 };
@@ -77,7 +77,7 @@ function check(composition: Composition, edge: ChannelEdge): readonly Diagnostic
     });
 
   const [read] = findUnstableReads(downstream, fragment, () => true);
-  const record = durableWritesOf(role, from, components).find(({ handler }) => dependants.includes(handler));
+  const record = writesLoggedBy(role, from, components).find(({ handler }) => dependants.includes(handler));
   if (read === undefined || record === undefined) return [];
   return refuse(composition, edge, read, {
     related: { message: `this write is logged in \`${from.name}\``, span: record.effect.span },

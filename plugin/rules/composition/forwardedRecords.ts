@@ -10,7 +10,7 @@
  *
  *     @Ask() peek() { return this.count; }
  *
- * The rule allows a forward to write durable state only if nothing can reveal its activation before the record is
+ * The rule allows an unlogged forward to write durable state only if nothing can reveal its activation before the record is
  * stable. Let an activation a of S forward such a write to R. The *dependants* of a are a itself and, if it changes
  * state in S, all code in S that may follow it there. The log of R knows nothing of that dependency.
  *
@@ -46,6 +46,7 @@ export const forwardedRecords: CompositionRule = {
   check: (composition) => {
     const edges = edgesOf(composition.components);
     return edges
+      .filter(({ forward }) => forward.isLogged !== true)
       .flatMap((edge) =>
         storedBy(composition.role, edge.forward).flatMap((write) => check(composition, edges, edge, write)),
       )

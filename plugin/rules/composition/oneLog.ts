@@ -1,12 +1,13 @@
 /**
- * Refuses a forward that writes durable state if its sender has a log too.
+ * Refuses a forward that writes durable state if its sender has a log too, and does not store the forward there.
  *
  * Accepts `{ store: { moves: ["saved"], hold: true } }` here, because only `store` has a log:
  *
  *     @Durable() private readonly saved = new Map<string, number>();
  *     @On() put(m: { id: string }) { this.saved.set(m.id, ++this.count); }
  *
- * The plan is refused (RVN213) if `count` is durable too. For a plan of one step, the step's own check reports that.
+ * If `count` is durable too, `main` logs the forward (`loggedForwards.ts`). The plan is refused (RVN213) if only a later
+ * step gives the sender its durable state.
  *
  * The original node has one log, and a crash preserves a prefix of it. The logs of two components become stable
  * independently, so a crash could keep the sender's half of an activation, or a later activation, and lose the forwarded
@@ -19,7 +20,7 @@ import type { Forward } from "../../model/component.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { cannotMove } from "../wording.ts";
-import { durableWritesOf } from "./startupDurability.ts";
+import { writesLoggedBy } from "./startupDurability.ts";
 
 export const oneLog: CompositionRule = {
   name: "one log",
@@ -28,10 +29,10 @@ export const oneLog: CompositionRule = {
 };
 
 function check({ role, components }: Composition): readonly Diagnostic[] {
-  const withLog = components.filter((component) => durableWritesOf(role, component, components).length > 0);
+  const withLog = components.filter((component) => writesLoggedBy(role, component, components).length > 0);
   const hasLog = (name: string): boolean => withLog.some((component) => component.name === name);
   for (const receiver of withLog) {
-    for (const { handler, effect } of durableWritesOf(role, receiver, components)) {
+    for (const { handler, effect } of writesLoggedBy(role, receiver, components)) {
       const carriers = receiver.forwards.filter(
         (forward) => forward.handler === handler && forward.effects.includes(effect.id),
       );

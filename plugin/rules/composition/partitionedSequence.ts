@@ -25,6 +25,7 @@
  *   output of S or R caused can observe this, so there must be no such input. R's durable state is also divided among
  *   several logs, and a crash may spare a later record and lose an earlier one. So a handler that writes a record in R
  *   must neither access state in S nor be `@Fifo`, because either would order it against a writer of another log.
+ *   Logged forwards are exempt, because the log of S decides which survive (`loggedForwards.ts`).
  * - Both are partitioned by the same columns: the forwards of one key pass between two instances, and activations with
  *   different keys share no cell in S or R. That suffices for an acknowledged channel. On an ordered channel, no output
  *   may cause a direct input of R either, because the forwards of another key may be late.
@@ -66,6 +67,7 @@ function refuseLogs(
   { role, plan }: Composition,
   { from: sender, to: receiver, forward }: ChannelEdge,
 ): readonly Diagnostic[] {
+  if (forward.isLogged === true) return [];
   const handler = findHandler(role, forward.handler);
   const durable = movedEffects(role, forward).find((effect) => isDurable(role, effect));
   if (receiver.partitioning === undefined || handler === undefined || durable === undefined) return [];

@@ -29,6 +29,8 @@ import { lookUp } from "../../model/lookUp.ts";
 
 interface DurableWrite {
   readonly component: string;
+  /** The component whose record decides whether the write survives a crash: the sender, if its forward is logged. */
+  readonly log: string;
   readonly handler: string;
   readonly effect: Effect;
 }
@@ -43,10 +45,10 @@ function check({ role, components }: Composition): readonly Diagnostic[] {
   const written = components.flatMap((component) => durableWritesOf(role, component, components));
   const isStartup = ({ handler }: DurableWrite): boolean => runsAtStartup(findHandler(role, handler));
   for (const first of written.filter(isStartup)) {
-    const { partitioning } = components.find(({ name }) => name === first.component) ?? {};
+    const { partitioning } = components.find(({ name }) => name === first.log) ?? {};
     // The coordinator has logged a round before any partition writes.
     const isPartitioned = partitioning !== undefined && !lookUp(partitioning.replication?.handlers, first.handler);
-    const other = written.find((write) => write.component !== first.component || (isPartitioned && !isStartup(write)));
+    const other = written.find((write) => write.log !== first.log || (isPartitioned && !isStartup(write)));
     if (other !== undefined) return [refuse(role, first, other)];
   }
   return [];
@@ -57,31 +59,37 @@ export function durableWritesOf(role: Role, component: Component, all: readonly 
   const allForwards = all.flatMap(({ forwards }) => forwards);
   const entering = component.handlers.map((handler) => {
     const sliced = allForwards.flatMap((forward) => (forward.handler === handler ? forward.effects : []));
-    return { handler, runs: ({ id }: Effect) => !sliced.includes(id) };
+    return { handler, log: component.name, runs: ({ id }: Effect) => !sliced.includes(id) };
   });
-  const forwarded = component.forwards.map(({ handler, effects }) => ({
+  const forwarded = component.forwards.map(({ handler, effects, from, isLogged }) => ({
     handler,
+    log: isLogged ? from : component.name,
     runs: ({ id }: Effect) => effects.includes(id),
   }));
-  return [...entering, ...forwarded].flatMap(({ handler, runs }) =>
+  return [...entering, ...forwarded].flatMap(({ handler, log, runs }) =>
     (findHandler(role, handler)?.body?.effects ?? [])
       .filter((effect) => runs(effect) && isDurable(role, effect))
-      .map((effect) => ({ component: component.name, handler, effect })),
+      .map((effect) => ({ component: component.name, log, handler, effect })),
   );
 }
 
+/** Returns the durable writes and appends whose fate the log of a component decides. */
+export function writesLoggedBy(role: Role, { name }: Component, all: readonly Component[]): readonly DurableWrite[] {
+  return all.flatMap((component) => durableWritesOf(role, component, all)).filter(({ log }) => log === name);
+}
+
 function refuse(role: Role, first: DurableWrite, other: DurableWrite): Diagnostic {
-  const isPartitioned = other.component === first.component;
-  const otherLog = isPartitioned ? "another partition" : `\`${other.component}\``;
+  const isPartitioned = other.log === first.log;
+  const otherLog = isPartitioned ? "another partition" : `\`${other.log}\``;
   const message = headline(
     `a crash could lose the startup write of \`${first.handler}\` and keep a later write of \`${other.handler}\``,
     `a crash could lose the startup write of \`${first.handler}\``,
   );
   return createDiagnostic("RVN213", message, first.effect.span, {
-    label: `this write is logged in \`${first.component}\``,
+    label: `this write is logged in \`${first.log}\``,
     related: [{ message: `this write is logged in ${otherLog}`, span: other.effect.span }],
     scenario: [
-      `if the disk of \`${first.component}\` is slow, ${otherLog} could log its write first. After a crash the node would recover as if \`${other.handler}\` had run without \`${first.handler}\`.`,
+      `if the disk of \`${first.log}\` is slow, ${otherLog} could log its write first. After a crash the node would recover as if \`${other.handler}\` had run without \`${first.handler}\`.`,
     ],
     help: role.isService
       ? `make this write in a method that the application calls, and not in \`${first.handler}\`.`

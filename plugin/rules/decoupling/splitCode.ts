@@ -16,11 +16,12 @@ import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { findHandler, movedEffects, reservedNames } from "../../model/protocol.ts";
+import type { Effect } from "../../model/effect.ts";
+import { effectsIn, findHandler, movedEffects, reservedNames } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/dependentComponents.ts";
-import { refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
+import { loggedSlices, refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
 import { refuseSeparatedFifo, refuseOrderedFragment } from "./refusals/separatedFifo.ts";
 import { refuseInexactSlice, refuseOpaqueComponents } from "./refusals/opaqueCode.ts";
 import { assertOneDirection, refuseTriggers } from "./refusals/splitRefusals.ts";
@@ -88,7 +89,7 @@ export function handlersOf({ handlers }: DecouplingStep): readonly string[] {
 function checkSplit(step: DecouplingStep, split: Split): Prepared {
   assertOneDirection(step);
   const refusals = [
-    ...refuseTriggers(step, split),
+    ...refuseTriggers(step, split, loggedSlices(step, split).length > 0),
     ...refuseOpaqueComponents(step, split),
     ...refuseDependentComponents(step, split),
     ...refuseThrows(split),
@@ -103,15 +104,21 @@ function checkSplit(step: DecouplingStep, split: Split): Prepared {
 }
 
 /**
- * Tests whether the new component only applies one sequence to volatile state. Nothing can then come between two
- * forwards, so it does not matter how many an activation sends, or whether a continuation sends them.
+ * Tests whether the new component only applies one sequence, which is logged if it writes durable state. Nothing can then
+ * come between two forwards, so it does not matter how many an activation sends, or whether a continuation sends them.
  */
-function isExecutor({ role, handlers, hold, owned }: DecouplingStep, fragments: readonly MovedFragment[]): boolean {
-  const hasDurableEffect = (fragment: MovedFragment): boolean =>
-    movedEffects(role, fragment).some((effect) => isDurable(role, effect));
+function isExecutor(step: DecouplingStep, fragments: readonly MovedFragment[]): boolean {
+  const { role, handlers, hold, owned, others } = step;
+  const staysDurable = (effect: Effect): boolean =>
+    effect.kind === "write" && isDurable(role, effect) && !owned.includes(effect.cell.field);
+  const hasLog = (sender: OtherComponent): boolean =>
+    projectComponent(role, sender).handlers.flatMap(effectsIn).some(staysDurable);
+  const isUnlogged = (fragment: MovedFragment): boolean =>
+    movedEffects(role, fragment).some((effect) => isDurable(role, effect)) &&
+    !others.some((sender) => sender.handlers.includes(fragment.handler) && hasLog(sender));
   if (role.isSummary === true || hold !== undefined) return false;
   const movesOnlyState = handlers.length === 0 && owned.length > 0;
-  return movesOnlyState && !fragments.some(hasDurableEffect);
+  return movesOnlyState && !fragments.some(isUnlogged);
 }
 
 function sliceFragments(

@@ -25,8 +25,9 @@
  *   order. `composition/channelShapes.ts` checks the conditions on other components once all are known.
  * - If C2 has direct inputs or timers, each activation forwards at most one fragment.
  * - A forwarded fragment cannot throw, unless it is its whole handler.
- * - A durable write is not separated from the other durable state of its node, nor from the messages of its activation
- *   unless C1 holds them. Nor is it separated from those messages by being in another forward.
+ * - If C1 has a log, it logs the forwards that write durable state (`composition/loggedForwards.ts`). Otherwise a durable
+ *   write is not separated from the other durable state of its node, nor from the messages of its activation unless C1
+ *   holds them. Nor is it separated from those messages by being in another forward.
  * - No `@Fifo` order spans the components, and neither contains opaque code.
  *
  * Without `hold`, τ(a) is the instant at which a ran in C1. For a direct input or timer d of C2, τ(d) lies between the
@@ -58,7 +59,7 @@
  * Quiescence: their link loses no forward, and C2 consumes each unconditionally. A lost connection between
  * C1 and C2 stalls the node, which then counts as slow or failed.
  *
- * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
+ * Durability, unless the forwards are logged: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
  * stable. C2 writes its durable state in C1's order to the node's only log, and a crash preserves a prefix of that log.
  * If such an activation also changes state in C1, no output reveals the change before the record is stable. A crash of
  * either component discards the volatile state of both.
@@ -69,8 +70,15 @@ import { names } from "../../analysis/quote.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
 import { findHandler } from "../../model/protocol.ts";
-import { statefulFragments, verdict, type DecouplingStep, type DecouplingRule, type OtherComponent } from "../rule.ts";
-import { refuseDividedRecord, refuseDurableBehindState } from "./refusals/separatedDurability.ts";
+import {
+  statefulFragments,
+  verdict,
+  type DecouplingStep,
+  type DecouplingRule,
+  type HandlerSlice,
+  type OtherComponent,
+} from "../rule.ts";
+import { loggedSlices, refuseDividedRecord, refuseDurableBehindState } from "./refusals/separatedDurability.ts";
 import { refuseTwoSequences } from "./refusals/severalSenders.ts";
 import type { Split } from "../split.ts";
 import { handlersOf, prepareForwards } from "./splitCode.ts";
@@ -94,16 +102,23 @@ export const stateMachine: DecouplingRule = {
     if (from === undefined || second !== undefined) {
       return { kind: "refused", refusals: refuseTwoSequences(step, split, entered) };
     }
+    const logged = loggedSlices(step, split);
+    const unlogged = { ...split, slices: split.slices.filter((slice) => !logged.includes(slice)) };
     const refusals = [
-      ...(hasOwnInputs(step.role, handlersOf(step)) ? refuseSeveralFragments : refuseDividedRecord)(step, split),
+      ...(hasOwnInputs(step.role, handlersOf(step))
+        ? refuseSeveralFragments(step, split)
+        : refuseDividedRecord(step, unlogged)),
       ...(step.hold === undefined ? refuseStale(step, split, from) : []),
-      ...refuseDurableBehindState(step, split),
+      ...refuseDurableBehindState(step, unlogged),
     ];
     const channel = step.hold === undefined ? "ordered" : "acknowledged";
-    return verdict(refusals, () => ({
-      proof: prove(step, split, from),
-      outcome: { slices: split.slices.map(({ handler, slice }) => ({ handler, slice, channel })), parks: {} },
+    const slices = split.slices.map((moved): HandlerSlice => ({
+      handler: moved.handler,
+      slice: moved.slice,
+      channel,
+      ...(logged.includes(moved) && { isLogged: true }),
     }));
+    return verdict(refusals, () => ({ proof: prove(step, split, from), outcome: { slices, parks: {} } }));
   },
 };
 
@@ -122,10 +137,14 @@ function refuseStale(step: DecouplingStep, split: Split, from: OtherComponent): 
 }
 
 function prove(step: DecouplingStep, split: Split, from: OtherComponent): Proof {
+  const logs =
+    loggedSlices(step, split).length === 0
+      ? []
+      : [`\`${from.name}\` logs the forwards that write durable state, and repeats them after a crash.`];
   return {
     rule: stateMachine.name,
     statement: `\`${step.component}\` applies the forwards of \`${from.name}\` in the order in which they were sent.`,
-    facts: [...describeSplit(step, split), describeOrder(step, from)],
+    facts: [...describeSplit(step, split), describeOrder(step, from), ...logs],
   };
 }
 

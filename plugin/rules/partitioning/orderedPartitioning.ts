@@ -42,7 +42,7 @@
  * discards all volatile state, and the forwards of the earlier incarnation.
  *
  * Durability: each partition has its own log, so a crash may keep a later record and lose an earlier one. Durable
- * writes are therefore refused if state in S or `@Fifo` orders them (`composition/partitionedSequence.ts`), or if one
+ * writes need logged forwards (`composition/loggedForwards.ts`). Without those, they are refused if state in S or `@Fifo` orders them (`composition/partitionedSequence.ts`), or if one
  * activation forwards several times (`refuseDividedRecord`). A partition that has read a lost record is like one with a
  * gap (`composition/forwardedReads.ts`).
  *

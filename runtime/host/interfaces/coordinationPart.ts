@@ -16,7 +16,8 @@ import type { CallPure } from "../../../decorators/ambient.ts";
 
 export interface CoordinationPart {
   /**
-   * Returns undefined unless the instance is a coordinator, a coordinated partition, or the receiver of a broadcast.
+   * Returns undefined unless the instance is a coordinator, a coordinated partition, the receiver of a broadcast, or
+   * an end of logged forwards.
    *
    * @param component The index of the instance's component within the role.
    */

@@ -7,7 +7,7 @@
 import type { Journals } from "../../state/journals.ts";
 import type { FieldSlot } from "../../state/changes.ts";
 import type { TrackedState } from "../../state/membrane.ts";
-import type { RuntimeState } from "../../state/runtimeState.ts";
+import type { RecordState, RuntimeState } from "../../state/runtimeState.ts";
 import type { Deployment } from "../../system/deployment.ts";
 import type { DeployedInstance, InstanceAddress } from "../../wire/address.ts";
 
@@ -21,6 +21,7 @@ export interface DurablePart {
     storage: Storage,
     journals: Journals,
     own: readonly RuntimeState[],
+    ofRecords: RecordState | undefined,
   ) => ActivationLog;
   /**
    * Returns a function that throws what the log of a component would throw for a value.

@@ -10,7 +10,7 @@ import type { Method } from "../../system/componentObject.ts";
 import type { Cause } from "../../wire/cause.ts";
 import type { Message, ReplyAddress, MessageParts } from "../../wire/message.ts";
 import type { LoanViews } from "./membranePart.ts";
-import type { RuntimeState } from "../../state/runtimeState.ts";
+import type { RecordState, RuntimeState } from "../../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../../wire/address.ts";
 import type { NodeReference } from "../../system/references.ts";
 import type { LoanSteps, StepOutcome } from "./step.ts";
@@ -29,10 +29,14 @@ export interface CoordinationContext {
   /** Returns undefined for an address outside the system. */
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
   readonly refer: (address: LogicalAddress) => NodeReference | undefined;
-  /** Sends a forward from the running activation, on an ordered channel. */
+  /** The messages of the open turn, of which the latest activation has `sent` the last. */
+  readonly outbox: { readonly batch: readonly Message[]; readonly sent: number };
+  /** Sends a forward from the running activation, by default on an ordered channel. */
   readonly forward: (message: MessageParts) => void;
   /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
+  /** Runs a handler of the protocol as an activation, and discards its messages. */
+  readonly runSilently: (handler: string, from: LogicalAddress, payload: Uint8Array) => void;
   /** Says that the record of the running activation holds the changes of a loan, which may exceed the usual limit. */
   readonly logsLoan: () => void;
   /** Lists the recovery handlers that the instance runs in this incarnation. */
@@ -107,9 +111,12 @@ export interface HostCoordination {
    * that number, and has logged it if the component is durable.
    */
   readonly committed?: number;
-  /** The round, counted as in {@link begun}, that had to wait and can now take a step. */
+  /**
+   * The round, counted as in {@link begun}, that had to wait and can now take a step. At the receiver of logged forwards,
+   * the number of the repeated one that runs next.
+   */
   readonly due?: number | undefined;
-  /** Takes that step, which belongs to the protocol's activation of that round. */
+  /** Takes that step, which belongs to the protocol's activation of that round or forward. */
   advance?(): void;
   /** The number of rounds that a coordinator has begun, including the decided ones. */
   readonly begun?: number;
@@ -132,6 +139,12 @@ export interface Participant extends HostCoordination {
   readonly startHandlers?: readonly string[];
   /** The runtime's entries in the log. Empty for a component without durable state. */
   readonly own?: readonly RuntimeState[];
+  /** The entry that is stored once for each record. */
+  readonly ofRecords?: RecordState;
+  /** True if a restart would repeat an activation that has caused a fault, so that the instance must be able to undo it. */
+  readonly undoesFaults?: boolean;
+  /** True if `begin` and `end` may enclose a whole burst of the protocol's messages. */
+  readonly allowsBursts?: boolean;
   /** True when protocol messages are relayed without being decoded. */
   readonly passesOn?: boolean;
 
@@ -142,7 +155,7 @@ export interface Participant extends HostCoordination {
   /** Returns the reason why this instance must not handle a message, if there is one. */
   refusalOf?(message: Message): string | undefined;
   /** Adapts the event of a message to its round or broadcast, before it runs. */
-  begin(message: Message, event: InstanceEvent): void;
+  begin?(message: Message, event: InstanceEvent): void;
   /** Follows the step of a message, unless the instance has stopped. */
   end?(message: Message, outcome: StepOutcome): void;
   /**

@@ -64,6 +64,8 @@ export interface HandlerRoute {
    * @defaultValue At most once, in any order.
    */
   readonly channel?: InternalChannel;
+  /** Marks a forward that its sender logs, and repeats after a crash. See {@link ComponentRoute.logged}. */
+  readonly logged?: true;
   /**
    * Computes the bound of a forward on an acknowledged channel. A forward has no effect unless its bound exceeds those
    * of all forwards applied before it, so the sender may suppress one that does not exceed the last acknowledged bound.
@@ -184,6 +186,11 @@ export interface ComponentRoute {
   readonly continues?: true | "unknown";
   /** The fields of the component's class whose values survive a crash. */
   readonly durable?: readonly string[];
+  /**
+   * Marks a component whose durable writes arrive as logged forwards. `by` is the component that sends and logs them,
+   * and `types` a digest of their names and payloads.
+   */
+  readonly logged?: { readonly by: string; readonly types: string };
   /** Marks a component whose code can tell a restored object from the stored one. Its crash restarts the whole node. */
   readonly observesRestart?: true;
   /** Weakens the specification: the original may crash for the keys of one partition only. */

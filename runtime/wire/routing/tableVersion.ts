@@ -54,6 +54,7 @@ function canonicalHandler(route: HandlerRoute): unknown {
   if (route.replies !== undefined) facts.push("replies", route.replies);
   if (route.borrows !== undefined) facts.push(route.escalates === undefined ? "borrows" : "escalates");
   if (route.yields === true) facts.push("yields");
+  if (route.logged === true) facts.push("logged");
   facts.push(...canonicalReplication(route.broadcast));
   if (route.rotates === true) facts.push("rotates");
   if (route.variant !== undefined) facts.push(route.variant.message, route.variant.path, route.variant.value);

@@ -113,8 +113,10 @@ describe("a durable write", () => {
     @On() note(m: { id: string }): void { this.log.append(m.id); }
     @After("due") due(id: string): void { this.log.append(id); } @After("tick") tick(): void {}`;
 
-  it("is not separated from the messages of its activation", () => {
-    expect(refused(decoupled(TWO, ["marks"]))).toContain("RVN213 this.marks.set(m.id, from.id)");
+  it("is not separated from the messages of its activation, unless their component logs it too", () => {
+    const withoutJournal = TWO.replaceAll(/this\.log\.append\(.*?\);/g, "");
+    expect(refused(decoupled(withoutJournal, ["marks"]))).toContain("RVN213 this.marks.set(m.id, from.id)");
+    expect(codesOf(decoupled(TWO, ["marks"]))).toEqual([]);
   });
 
   it("stays upstream when only a send moves", () => {
@@ -133,8 +135,8 @@ describe("a durable write", () => {
       if (!this.cache.has(m.id)) { this.cache.set(m.id, ""); this.log.append(m.id); }
     } @After("due") due(): void {} @After("tick") tick(): void {}`;
     expect(codesOf(decoupled(put('this.list.push("");'), ["cache"]))).toEqual([]);
-    for (const beside of ['from.ok({ id: "" });', 'this.log.append("");'])
-      expect(refused(decoupled(put(beside), ["cache"]))).toEqual(["RVN213 this.log.append(m.id)"]);
+    expect(refused(decoupled(put('from.ok({ id: "" });'), ["cache"]))).toEqual(["RVN213 this.log.append(m.id)"]);
+    expect(refused(decoupled(put('this.log.append("");'), ["cache"]))).toEqual(["RVN213 this.cache.has(m.id)"]);
   });
 
   it("cannot be moved by naming a journal or the timers", () => {
@@ -172,12 +174,14 @@ describe("a durable field in a separate component", () => {
     expect(codesOf(applied(COUNTED + GET + ASK, 'worker: { moves: ["marks", "get"], hold: true }'))).toEqual([]);
   });
 
-  it("is refused if the upstream component has durable state too", () => {
+  it("is written by logged forwards if the upstream component has durable state too", () => {
     const read = `${put("if (this.seen > 3) return;")} @On() more(): void { this.seen += 1; }`;
-    expect(codesOf(applied(read + GET, WORKER))).toEqual([]);
-    expect(refused(applied(read + GET + KEEP, WORKER))).toEqual(['RVN213 this.marks.set(m.id, "")']);
-    const append = "@On() note(m: { id: string }): void { this.log.append(m.id); this.records.clear(); }";
-    expect(refused(applied(read + GET + append, WORKER))).toEqual(['RVN213 this.marks.set(m.id, "")']);
+    const areLogged = (body: string): readonly unknown[] =>
+      componentOf(applied(body, WORKER), "Store", "worker").forwards.map(({ isLogged }) => isLogged);
+    expect(areLogged(read + GET)).toEqual([undefined]);
+    expect(areLogged(read + GET + KEEP)).toEqual([true]);
+    const append = "@On() note(m: { id: string }): void { this.log.append(m.id); }";
+    expect(areLogged(read + GET + append)).toEqual([true]);
   });
 
   it("is written in order even if it is monotone and its whole handler is forwarded", () => {

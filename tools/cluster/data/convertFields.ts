@@ -26,6 +26,7 @@ import {
 } from "../../../runtime/index.ts";
 import { stageComponent, mergeComponent } from "../repartition/componentState.ts";
 import { encodePartitionState, type PartitionState } from "../repartition/partitionState.ts";
+import { listPendingForwards } from "../repartition/pendingForwards.ts";
 import { withSubject, MaintenanceRefusal } from "../repartition/refusal.ts";
 import { isSameValue } from "../repartition/partitionField.ts";
 import { requireAgreement } from "../repartition/reconcile.ts";
@@ -144,6 +145,14 @@ async function migrateNode(
   node: LogicalAddress,
 ): Promise<readonly MigratedNode[]> {
   const name = printLogical(node);
+  // The conversion needs the state after them, which only the code that has sent them can compute.
+  const { length: pending } = listPendingForwards(data, exchange.stored, node);
+  if (pending > 0) {
+    throw new MaintenanceRefusal(
+      `${name} has yet to apply ${String(pending)} of its logged forwards. ` +
+        "Start the previous version once and stop it cleanly, so that it applies them.",
+    );
+  }
   const components = takeComponents(exchange, data, node);
   if (components.size === 0) return [];
   const before = withSubject(name, () => mergeNode([...components.values()]));

@@ -15,6 +15,7 @@ import {
   hasHadMigration,
   GATHERED,
   type Layout,
+  listPartitions,
   lockDirectory,
   nextGeneration,
   PREPARED_FILE,
@@ -29,7 +30,6 @@ import {
 } from "../../../runtime/index.ts";
 import {
   listLostLogs,
-  listPartitions,
   planRepairs,
   type RepairSummary,
   stageRepairs,

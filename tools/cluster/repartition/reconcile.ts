@@ -1,13 +1,18 @@
 /**
  * Makes the logs of a node agree again after some were lost, or replaced by old copies. The partitions of a component
- * must share their replicated fields and their coordinator's round.
+ * must share their replicated fields and their coordinator's round, and the receiver of logged forwards must be able to
+ * continue with those that its sender retains.
  */
 import {
   addressOfLog,
+  APPLIED,
   componentName,
   DamagedLogError,
   exchangeLogs,
   instanceDirectory,
+  forwardsAfter,
+  listLoggedStreams,
+  listPartitions,
   logPath,
   memberOf,
   partOf,
@@ -23,6 +28,7 @@ import {
 } from "../../../runtime/index.ts";
 import { isSameValue, withPartOf } from "./partitionField.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
+import { appliedBy, streamTo } from "./pendingForwards.ts";
 import { ROUND, roundOf } from "./readPartitions.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
 
@@ -71,14 +77,9 @@ export function planRepairs(logs: Logs): readonly Repair[] {
   const repairs = Object.entries(layout.components).flatMap(([name, component]) =>
     repairReplicas(logs, listPartitions(name, component), component),
   );
-  return [...new Map([...emptied, ...repairs].map((one) => [logPath(one.instance), one])).values()];
-}
-
-/** Lists the instances of the component `Role/id#component`. */
-export function listPartitions(name: string, { partitions }: ComponentLayout): readonly InstanceAddress[] {
-  const [slash, hash] = [name.indexOf("/"), name.lastIndexOf("#")];
-  const address = { role: name.slice(0, slash), id: name.slice(slash + 1, hash), component: name.slice(hash + 1) };
-  return Array.from({ length: partitions }, (_, partition) => ({ ...address, partition }));
+  return [
+    ...new Map([...emptied, ...repairs, ...repairCounts(logs)].map((one) => [logPath(one.instance), one])).values(),
+  ];
 }
 
 /** Lists the logs of a directory that are missing, damaged or not the recorded ones. */
@@ -189,6 +190,21 @@ function repairReplicas(
   const state = { fields: new Map(round === 0 ? [] : [[ROUND, round]]), journals: [] };
   const problem = `has decided ${String(decided)} rounds, and its partitions have applied ${String(round)}`;
   return [repair(coordinator, problem, state), ...repairs];
+}
+
+/** Gives up the forwards that neither end has any more, and keeps the effects of those that the sender has forgotten. */
+function repairCounts(logs: Logs): readonly Repair[] {
+  const senders = new Map<string, Member>();
+  return listLoggedStreams(logs.layout).flatMap(({ sender, receiver }) => {
+    const stream = streamTo(receiver, senders.getOrInsertComputed(logPath(sender), () => read(logs, sender)).state);
+    const member = read(logs, receiver);
+    const [applied, sent] = [appliedBy(member.state), stream?.sent ?? 0];
+    const count = sent - (stream === undefined ? 0 : forwardsAfter(stream, applied).length);
+    if (count === applied) return [];
+    const state = { fields: new Map(member.state?.fields).set(APPLIED, count), journals: member.state?.journals ?? [] };
+    const problem = `has applied ${String(applied)} forwards, and that of its sender continues after ${String(count)}`;
+    return [repair(member, problem, state)];
+  });
 }
 
 function withReplicas(

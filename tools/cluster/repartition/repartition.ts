@@ -7,6 +7,7 @@ import {
   compareKeyCode,
   componentName,
   type DataProblem,
+  type DeployedNode,
   type Deployment,
   describeProblems,
   exchangeLogs,
@@ -14,9 +15,14 @@ import {
   type ExchangeOptions,
   type ExchangeResult,
   inspectData,
+  type InstanceAddress,
+  type Layout,
   layoutOf,
+  listLoggedStreams,
+  type LoggedForward,
 } from "../../../runtime/index.ts";
 import { resolveDuplicates, separatesAliases, stageComponent, mergeComponent } from "./componentState.ts";
+import { listPendingForwards, withPendingForwards } from "./pendingForwards.ts";
 import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
 import { requireAgreement } from "./reconcile.ts";
@@ -66,16 +72,29 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
     requireAgreement(data, stored);
     const components = { ...stored.components };
     const moves: ComponentMove[] = [];
-    for (const address of misplaced) {
+    // Entries whose owners cannot be computed would otherwise rule out even a harmless change to a key function.
+    const isVouchedFor = (address: InstanceAddress): boolean => {
+      const name = componentName(address);
+      const [before, after] = [stored.components[name], expected.components[name]];
+      const found = problems.filter((problem) => problem.kind === "misplaced" && problem.component === name);
+      const change = before && after && compareKeyCode(name, before, after);
+      return options.acceptDataLoss === true && found.every(({ text }) => text === change);
+    };
+    const moving = misplaced.filter((address) => !isVouchedFor(address));
+    const renumbered = listRenumbered(deployment, moving, [stored, expected]);
+    // A new layout would hide that this version cannot read the pending forwards.
+    const undeliverable = problems.filter(({ kind }) => kind === "pending");
+    if (undeliverable.length > 0 && listRenumbered(deployment, misplaced, [stored, expected]).length > 0)
+      throw new MaintenanceRefusal(describeProblems(undeliverable, deployment, data));
+    const pending = new Map<DeployedNode, readonly LoggedForward[]>();
+    for (const { node } of renumbered) pending.getOrInsertComputed(node, () => listPendingForwards(data, stored, node));
+    for (const address of new Set([...misplaced, ...renumbered])) {
       const name = componentName(address);
       const [before, after] = [stored.components[name], expected.components[name]];
       const route = deployment.table.roles[address.role]?.components[address.component];
       if (before === undefined || after === undefined || route === undefined) continue;
       components[name] = after;
-      // Entries whose owners cannot be computed would otherwise rule out even a harmless change to a key function.
-      const found = problems.filter((problem) => problem.kind === "misplaced" && problem.component === name);
-      const isVouchedFor = found.every(({ text }) => text === compareKeyCode(name, before, after));
-      if (options.acceptDataLoss === true && isVouchedFor) continue;
+      if (!moving.includes(address) && !renumbered.includes(address)) continue;
       withSubject(name, () => {
         const partitions = takePartitions(exchange, data, address);
         if (partitions.length === 0) return;
@@ -84,7 +103,9 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
           before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join();
         const duplicates = isAlike ? resolveDuplicates(route, partitions, options.acceptDataLoss === true) : [];
         const state = mergeComponent(before.replicates, partitions);
-        const entries = stageComponent(exchange, address, route, state);
+        const staged = withPendingForwards(state, pending.get(address.node) ?? [], deployment, expected, address);
+        const entries = stageComponent(exchange, address, route, staged);
+        if (!moving.includes(address)) return;
         const copies = separatesAliases(route, state) && { copiesSharedObjects: true };
         const journalRecords = state.journals.length;
         moves.push({
@@ -100,6 +121,20 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
     }
     return { layout: misplaced.length === 0 ? undefined : { ...stored, components }, result: { moves } };
   });
+}
+
+/** Lists the ends of all logged forwards of a node, if one of them moves. Their numbering then begins again. */
+function listRenumbered(
+  deployment: Deployment,
+  moving: Deployment["instances"],
+  layouts: readonly Layout[],
+): Deployment["instances"] {
+  const ends = new Set(
+    layouts.flatMap(listLoggedStreams).flatMap(({ sender, receiver }) => [sender, receiver].map(componentName)),
+  );
+  const isEnd = (instance: InstanceAddress): boolean => instance.partition === 0 && ends.has(componentName(instance));
+  const nodes = new Set(moving.filter(isEnd).map(({ node }) => node));
+  return deployment.instances.filter((instance) => nodes.has(instance.node) && isEnd(instance));
 }
 
 /** Lists the components whose state must move. */

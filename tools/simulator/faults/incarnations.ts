@@ -121,7 +121,13 @@ export class Incarnations {
 
 function logsEverything(deployment: Deployment, instance: DeployedInstance): boolean {
   const { table, roles } = deployment;
-  const { durable = [], state = {}, coordinator } = table.roles[instance.role]?.components[instance.component] ?? {};
+  const {
+    durable = [],
+    state = {},
+    coordinator,
+    logged,
+  } = table.roles[instance.role]?.components[instance.component] ?? {};
+  if (logged !== undefined) return true;
   const timers = [...(roles.get(instance.role)?.timers.values() ?? [])];
   const setsTimers = timers.some(
     ({ component, trigger }) => component === instance.component && trigger.kind === "after",

@@ -10,7 +10,18 @@ export class Ledger {
   /** Creates the durability record of a fragment that has just run. */
   open(step: Step): Durability {
     const { position, wroteRecord, appended, held } = step;
-    return { position, wroteRecord, appended, held, stableAt: undefined, lost: false, undone: false, hasSent: false };
+    const logsForwards = wroteRecord && step.logged.length > 0;
+    return {
+      position,
+      wroteRecord,
+      logsForwards,
+      appended,
+      held,
+      stableAt: undefined,
+      lost: false,
+      undone: false,
+      hasSent: false,
+    };
   }
 
   watch(fragment: Fragment, stable: number, now: number): void {

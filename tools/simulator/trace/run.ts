@@ -125,6 +125,8 @@ export interface Durability {
    */
   readonly position: number | undefined;
   readonly wroteRecord: boolean;
+  /** True if that record holds forwards, which their receivers run again if a crash loses their effects. */
+  readonly logsForwards: boolean;
   /** The entries that the fragment appended to journals. */
   readonly appended: readonly JournalEntry[];
   /** The step in which the log became stable up to `position`, if it did. */
@@ -308,6 +310,8 @@ export interface Step extends Pick<
   readonly position: number | undefined;
   /** True if the step logged changes to durable fields or journal entries. */
   readonly wroteRecord: boolean;
+  /** The logged forwards among its messages, whether or not they have been released. */
+  readonly logged: readonly Message[];
   readonly appended: readonly JournalEntry[];
 }
 

@@ -11,6 +11,8 @@
  * because the coordinator retransmits it after a crash. Each partition is then responsible only for its own reads: if
  * another partition read state and lost it, that state was never observed and is read again. For the same reason,
  * dependencies do not propagate through the reads of a replicated activation.
+ *    Likewise, an activation whose forwards are logged is durable once its sender's record is. A run in which one of them
+ * is then lost or applied twice differs in its reads, or in its state at quiescence.
  *    What only a forwarded fragment read binds its instance instead of its activation: nothing that runs there from then on may
  *    release a message before that is stable. A crash then leaves no more than if the forward and the writer's input had been
  *    lost. A start or recovery handler has no input, so its record binds the whole activation.
@@ -221,7 +223,8 @@ export class DurableHistory {
       for (const earlier of new Set([...this.#dependenciesAt(activation.node, cell), writer ?? activation])) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || !bindsInstanceOnly(activation, cell, earlier)) continue;
-        const isStable = (at: number): boolean => this.#covers(stableBy(earlier, at), written);
+        const isStable = (at: number): boolean =>
+          hasLoggedForwards(earlier, at) || this.#covers(stableBy(earlier, at), written);
         const isRevealed = forwarded
           .filter((reader) => accessed(reader, cell) && !isStable(reader.at))
           .flatMap((reader) => this.#fragmentsSince(reader))
@@ -269,11 +272,13 @@ export class DurableHistory {
     return innermost(cell, this.#dependencies.get(node)) ?? NO_DEPENDENCIES;
   }
 
-  /** Tests whether a coordinator had logged its decision by `step`. It then retransmits it to partitions that crash. */
-  #wasDecidedBy({ fragments }: Activation, step: number): boolean {
-    return fragments.some(
-      ({ instance, durability: { wroteRecord, stableAt } }) =>
-        wroteRecord && stableAt !== undefined && stableAt <= step && isCoordinator(this.#rewritten, instance),
+  /**
+   * Tests whether a coordinator had logged its decision by `step`, or a sender its forwards. It then retransmits them to
+   * instances that crash.
+   */
+  #wasDecidedBy(activation: Activation, step: number): boolean {
+    return stableBy(activation, step).some(
+      ({ instance, durability }) => durability.logsForwards || isCoordinator(this.#rewritten, instance),
     );
   }
 
@@ -349,6 +354,10 @@ function stableBy({ fragments }: Activation, step: number): readonly Fragment[] 
   return fragments.filter(
     ({ durability: { wroteRecord, stableAt } }) => wroteRecord && stableAt !== undefined && stableAt <= step,
   );
+}
+
+function hasLoggedForwards(activation: Activation, step: number): boolean {
+  return stableBy(activation, step).some(({ durability }) => durability.logsForwards);
 }
 
 /** Returns false only if a crash interrupted the activation before it logged anything. */

@@ -125,7 +125,8 @@ function compareReads(
   if (replicationOf(deployment, activation) !== undefined)
     return comparePartitionReads(deployment, activation, original, isUnspecified);
   const isPartitionedRecovery =
-    cause.kind === "recover" && fragments.some(({ instance }) => isPartition(deployment, instance));
+    cause.kind === "recover" &&
+    fragments.some(({ instance, handler }) => handler === activation.handler && isPartition(deployment, instance));
   if (isPartitionedRecovery) return comparePartitionReads(deployment, activation, original, isUnspecified);
   const accesses = fragments
     // A broadcast sees the size and the order of one partition's entries.

@@ -21,16 +21,36 @@ import { requestedAt, cannotMove, verbOf } from "../../wording.ts";
 import { mayBothRun, runsOnce } from "./splitRefusals.ts";
 
 /**
- * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream
- * component has durable state too. Two logs can become stable in an order that the node's single log could not.
+ * Lists the forwards that their sender will log: those with a durable effect, if it has a log of its own, as opaque code
+ * may. `composition/loggedForwards.ts` then takes the place of the refusals in this file, except that of any order.
+ */
+export function loggedSlices(step: DecouplingStep, split: Split): readonly SplitSlice[] {
+  const hasLog = (sender: SplitComponent): boolean =>
+    durableField(sender) !== undefined ||
+    sender.role.handlers.some((handler) => inferFootprint(sender.role, handler).opaque.length > 0);
+  const isLogged = (slice: SplitSlice): boolean => {
+    const sender = senderOf(split, slice);
+    return durableEffectOf(step, slice) !== undefined && sender !== undefined && hasLog(sender);
+  };
+  return split.receiver.component === step.component ? split.slices.filter(isLogged) : [];
+}
+
+function senderOf({ senders }: Split, slice: SplitSlice): SplitComponent | undefined {
+  return senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
+}
+
+/**
+ * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if a component
+ * with durable state returns it. Two logs can become stable in an order that the node's single log could not.
  */
 export function refuseSeparatedDurability(step: DecouplingStep, split: Split): readonly Diagnostic[] {
+  const logged = loggedSlices(step, split);
   return split.slices.flatMap((slice) => {
     const durable = durableEffectOf(step, slice);
-    if (durable === undefined) return [];
+    if (durable === undefined || logged.includes(slice)) return [];
     const effects = findHandler(step.role, slice.handler)?.body?.effects ?? [];
     const send = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
-    const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
+    const sender = senderOf(split, slice);
     const twoLogs =
       sender === undefined || durableField(sender) === undefined
         ? []

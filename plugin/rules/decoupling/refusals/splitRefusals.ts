@@ -38,8 +38,11 @@ export function assertOneDirection(step: DecouplingStep): void {
  * Refuses to slice a recovery handler, or a start handler whose forward another activation could precede. Both kinds
  * run before every message and timer of the node. Start handlers run in sequence, and a timer that one arms could fire
  * before the forward of another arrives.
+ *
+ * @param isLogged True if the receiver gets logged forwards. If it runs nothing else, those of a recovery handler come
+ *   first in its sequence.
  */
-export function refuseTriggers(step: DecouplingStep, split: Split): readonly Diagnostic[] {
+export function refuseTriggers(step: DecouplingStep, split: Split, isLogged: boolean): readonly Diagnostic[] {
   const { handlers } = split.receiver.role;
   const isForward = (name: string): boolean => split.slices.some((slice) => slice.name === name);
   const direct = handlers.find(
@@ -58,9 +61,11 @@ export function refuseTriggers(step: DecouplingStep, split: Split): readonly Dia
         ),
     );
   };
+  const slicesRecovery = isLogged && handlers.every(({ name }) => isForward(name));
   const overtaken = split.slices.flatMap((slice) => {
     const handler = findHandler(step.role, slice.handler);
-    if (handler?.trigger.kind === "recover") return [{ handler, fragment: slice.fragment, before: "" }];
+    if (handler?.trigger.kind === "recover" && !slicesRecovery)
+      return [{ handler, fragment: slice.fragment, before: "" }];
     if (handler?.trigger.kind !== "start") return [];
     const rival = direct ?? timerBeside(handler.name);
     return rival === undefined ? [] : [{ handler, fragment: slice.fragment, before: rival.name }];

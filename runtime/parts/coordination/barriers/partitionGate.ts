@@ -114,6 +114,11 @@ export class PartitionGate<M> {
     this.#released = true;
   }
 
+  /** Queues all further messages, as before the release. */
+  stop(): void {
+    this.#released = false;
+  }
+
   /** Dequeues the messages that may now be handled, up to and including the next prepare. */
   takeReady(): readonly M[] {
     const ready: M[] = [];

@@ -25,6 +25,7 @@ export class PartitionParticipant implements Participant {
   readonly gate: PartitionGate<Message>;
   readonly methods: ReadonlyMap<string, Method>;
   readonly own: readonly RuntimeState[];
+  readonly undoesFaults: boolean;
   readonly #context: CoordinationContext;
   readonly #partitions: number;
   readonly #coordinator: DeployedInstance;
@@ -56,6 +57,7 @@ export class PartitionParticipant implements Participant {
       bytesOf: ({ size }) => size,
     });
     this.own = isDurable ? [this.#ownRound] : [];
+    this.undoesFaults = isDurable;
     this.methods = new Map<string, Method>([
       [coordinationHandler("prepare", name), (payload) => this.#vote((payload as { round: number }).round)],
       ...(loans.size > 0 ? this.#loanMethods(new Lender(context, component)) : []),

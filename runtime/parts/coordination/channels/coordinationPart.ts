@@ -1,8 +1,11 @@
 import type { ChannelsOptions, CoordinationPart } from "../../../host/interfaces/coordinationPart.ts";
 import type { CoordinationContext, Participant } from "../../../host/interfaces/participant.ts";
+import { loggedReceivers } from "../../../system/coordinationLayout.ts";
 import { CoordinatorParticipant } from "../barriers/coordinatorParticipant.ts";
 import { PartitionParticipant } from "../barriers/partitionParticipant.ts";
 import { BroadcastReceiver } from "./broadcastReceiver.ts";
+import { ForwardCount } from "./forwardCount.ts";
+import { ForwardLog } from "./forwardLog.ts";
 import { ProcessCoordinator } from "./processCoordinator.ts";
 import { HostChannels } from "./hostChannels.ts";
 import { createFront, createPrecomputed } from "../ahead/computeAhead.ts";
@@ -16,9 +19,13 @@ export const coordinationPart: CoordinationPart = {
 };
 
 function openChannels(options: ChannelsOptions, participant: Participant | undefined): HostChannels {
+  const hasGate =
+    participant instanceof PartitionParticipant ||
+    participant instanceof ForwardCount ||
+    participant instanceof ForwardLog;
   return new HostChannels({
     ...options,
-    gate: participant instanceof PartitionParticipant ? participant.gate : undefined,
+    gate: hasGate ? participant.gate : undefined,
     waiting: participant instanceof CoordinatorParticipant ? () => participant.backlog : undefined,
     onAcknowledged: (forward) => participant?.acknowledged?.(forward),
   });
@@ -27,6 +34,9 @@ function openChannels(options: ChannelsOptions, participant: Participant | undef
 function createParticipant(context: CoordinationContext, component: number): Participant | undefined {
   const { role } = context;
   const deployed = role.components[component];
+  const receivers = loggedReceivers(role, context.instance.component);
+  if (receivers.length > 0) return new ForwardLog(context, receivers);
+  if (deployed?.route.logged !== undefined) return new ForwardCount(context);
   const receivesBroadcasts = [...role.handlers.values()].some(
     (handler) => handler.component === component && handler.broadcast !== undefined,
   );

@@ -23,7 +23,7 @@ export const BACKLOG_LIMIT = 256 * 1024 * 1024;
 const LOGGED_SECONDS = 5;
 
 interface HostChannelsOptions extends ChannelsOptions {
-  /** Queues messages during a barrier. Present on partitions that have a coordinator. */
+  /** Queues messages during a barrier. Present on partitions that have a coordinator, and at the ends of logged forwards. */
   readonly gate?: PartitionGate<Message> | undefined;
   /** Returns the weight of the inputs that wait at a coordinator. */
   readonly waiting?: (() => number) | undefined;

@@ -7,7 +7,7 @@ import type { Storage, ActivationLog } from "../../../host/interfaces/durablePar
 import { CHANGES, journalEntriesOf, PIECE, takeRecord } from "./durableRecord.ts";
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
 import type { Journals } from "../../../state/journals.ts";
-import type { RuntimeState } from "../../../state/runtimeState.ts";
+import type { RecordState, RuntimeState } from "../../../state/runtimeState.ts";
 
 /** A snapshot advances by at least this multiple of the changes, so that no load keeps it from ending. */
 const PACE = 2;
@@ -23,6 +23,7 @@ export class Durability implements ActivationLog {
   readonly state: DurableState;
   readonly #storage: Storage;
   readonly #journals: Journals;
+  readonly #ofRecords: RecordState | undefined;
   /** The turns whose records are not stable yet, oldest first. */
   readonly #waiting: { readonly position: number; readonly release: () => void }[] = [];
   #stable = 0;
@@ -44,9 +45,12 @@ export class Durability implements ActivationLog {
     storage: Storage,
     journals: Journals,
     own: readonly RuntimeState[] = [],
+    ofRecords?: RecordState,
     limits = SIZE_LIMITS,
   ) {
     this.state = new DurableState(fields, own, limits);
+    if (ofRecords !== undefined) this.state.adoptOwn(ofRecords.slot);
+    this.#ofRecords = ofRecords;
     this.#limits = limits;
     this.#storage = storage;
     this.#journals = journals;
@@ -80,6 +84,7 @@ export class Durability implements ActivationLog {
   rollback(): void {
     this.#journals.rollback();
     this.state.addOwnChanges();
+    this.#ofRecords?.endActivation();
   }
 
   prepare(): void {
@@ -90,6 +95,7 @@ export class Durability implements ActivationLog {
   commit(): void {
     this.state.freezeStored();
     this.#hasCommitted = true;
+    this.#ofRecords?.endActivation();
     const unwritten = this.#unwrittenBytes();
     const bytes = this.#bytesSince + unwritten + HELD_BYTES * this.state.charged;
     if (unwritten > this.#limits.pieceBytes) this.#endRecord();
@@ -104,7 +110,7 @@ export class Durability implements ActivationLog {
   }
 
   peekRecord(): Uint8Array | undefined {
-    this.#journals.rollback();
+    this.#completeRecord();
     if (this.#unwrittenBytes() === 0) return undefined;
     return takeRecord(CHANGES, this.state.changes.copy(), this.#journals.entries.copy());
   }
@@ -113,9 +119,14 @@ export class Durability implements ActivationLog {
     return this.state.changes.size + this.#journals.entries.size;
   }
 
+  #completeRecord(): void {
+    this.#journals.rollback(); // After a violation of ownership, the host neither commits nor rolls back.
+    if (this.#ofRecords?.endRecord(this.#unwrittenBytes() > 0) === true) this.state.addReported(this.#ofRecords);
+  }
+
   /** Appends the changes and journal entries of the activations since the last record, if there are any. */
   #endRecord(): void {
-    this.#journals.rollback(); // After a violation of ownership, the host neither commits nor rolls back.
+    this.#completeRecord();
     if (this.#unwrittenBytes() > 0) this.#append(takeRecord(CHANGES, this.state.changes, this.#journals.entries));
   }
 

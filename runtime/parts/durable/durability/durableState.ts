@@ -22,7 +22,7 @@ import {
   NO_ACTIVITY,
 } from "../../../state/changes.ts";
 import type { TrackedState } from "../../../state/membrane.ts";
-import type { RuntimeState } from "../../../state/runtimeState.ts";
+import type { RecordState, RuntimeState } from "../../../state/runtimeState.ts";
 import { restoreClasses } from "./restoreClasses.ts";
 import { findRestorableClasses } from "./storageCheck.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
@@ -76,7 +76,12 @@ export class DurableState implements DurableFields {
     this.#limits = limits;
     this.names = names;
     this.#own = own;
-    for (const { slot } of own) this.#slots.set(slot.name, slot);
+    for (const { slot } of own) this.adoptOwn(slot);
+  }
+
+  /** Registers an entry of the runtime. */
+  adoptOwn(slot: FieldSlot): void {
+    this.#slots.set(slot.name, slot);
   }
 
   get missing(): readonly string[] {
@@ -109,7 +114,7 @@ export class DurableState implements DurableFields {
   /** Freezes the initial and the recovered data. The log must have numbered it, which is slower for a frozen object. */
   freezeFields(): void {
     if (this.#logged.isFrozen !== true) return;
-    for (const slot of this.#slots.values()) freezeField(slot.value);
+    for (const name of this.names) freezeField(this.#slots.get(name)?.value);
     this.#toFreeze = NO_CONTAINERS;
   }
 
@@ -165,6 +170,17 @@ export class DurableState implements DurableFields {
   /** Adds the changes to the runtime's own entries, if any. These are logged even when the activation fails. */
   addOwnChanges(): void {
     this.#add(NO_ACTIVITY, 0, this.#limits.recordBytes);
+  }
+
+  /** Adds the changes to an entry that is stored once for each record. No handler can reach it, so it is not frozen. */
+  addReported(state: RecordState): void {
+    const write = (writer: RecordWriter, list: ItemList): void => {
+      list.append(writer.changes(NO_ACTIVITY, [state]), writer.count);
+      items.discard();
+    };
+    write(new RecordWriter(this.#logged, this.#numbers), this.changes);
+    this.#logged.largeRecords.commit();
+    if (this.#draft !== undefined) write(this.#writerOf(this.#draft), this.draftChanges);
   }
 
   #add(activity: StateActivity, journalBytes: number, limit: number): void {

@@ -2,6 +2,8 @@
 import { encodedOf } from "../../../wire/codec/block.ts";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { APPLIED, FORWARDS, forwardsAfter, type StoredStreams, streamName } from "../../../state/loggedForwards.ts";
 import type { WrittenInput } from "../../../state/runtimeState.ts";
 import type { DeployedRole, Deployment } from "../../../system/deployment.ts";
 import { thawsPayloads } from "../../../host/instanceRoutes.ts";
@@ -9,7 +11,7 @@ import { ContainerNumbers } from "./containerNumbers.ts";
 import { DurableReplay, replayFields } from "./durableReplay.ts";
 import { inspectedLogs, inspectedReplays } from "./inspectedLogs.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
-import { printInstance, type InstanceAddress } from "../../../wire/address.ts";
+import { printInstance, type InstanceAddress, type LogicalAddress } from "../../../wire/address.ts";
 import { listMisplacedEntries } from "../../../system/ownership.ts";
 import { findMismatch } from "../../../schema/findMismatch.ts";
 import { isWidening, type ClosedSchema } from "./isWidening.ts";
@@ -25,6 +27,7 @@ import {
   hasHadMigration,
   type Layout,
   layoutOf,
+  listLoggedStreams,
   readLayout,
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
@@ -41,6 +44,9 @@ export interface LogReport {
   readonly round: number;
   /** The decisions that a coordinator retains, by round. */
   readonly decisions: Readonly<Record<string, WrittenInput>>;
+  /** The logged forwards that a sender retains, and the last that a receiver has applied. */
+  readonly forwards?: StoredStreams | undefined;
+  readonly applied?: number | undefined;
 }
 
 /** By the path of the log. */
@@ -74,6 +80,7 @@ export function inspectData(
   for (const found of reports.values()) problems.push(...found.problems);
   problems.push(...compareEach(compareKeyCode)); // after the misplaced entries, which say more
   problems.push(...inspectDecisions(deployment, stored, reports));
+  problems.push(...inspectForwards(deployment, stored, expected, reports));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
@@ -121,7 +128,11 @@ function inspectLog(inspection: Inspection, path: string, hosted?: DeployedRole)
       [],
   );
   const decisions = (fields.get("#decisions") ?? {}) as LogReport["decisions"];
-  return { problems, round: Number(fields.get("#round") ?? 0), decisions };
+  const [forwards, applied] = [
+    fields.get(FORWARDS) as LogReport["forwards"],
+    fields.get(APPLIED) as LogReport["applied"],
+  ];
+  return { problems, round: Number(fields.get("#round") ?? 0), decisions, forwards, applied };
 }
 
 /** A migration from euros to cents changes no type, so nothing else would keep the new code off the old values. */
@@ -161,11 +172,43 @@ function inspectDecisions(deployment: Deployment, stored: Layout, reports: LogRe
   });
 }
 
+/**
+ * Finds the logged forwards that a receiver may lack, and that this deployment could misread. The directory of the
+ * sender's process does not show what the receiver has applied, but a clean stop leaves no forward there.
+ */
+function inspectForwards(
+  deployment: Deployment,
+  stored: Layout,
+  expected: Layout,
+  reports: LogReports,
+): readonly DataProblem[] {
+  return listLoggedStreams(stored).flatMap(({ sender, receiver }): readonly DataProblem[] => {
+    const stream = reports.get(logPath(sender))?.forwards?.get(streamName(receiver));
+    const pending = stream === undefined ? [] : forwardsAfter(stream, reports.get(logPath(receiver))?.applied ?? 0);
+    if (pending.length === 0) return [];
+    const [before, now] = [stored, expected].map(({ components }) => components[componentName(receiver)]?.logged);
+    const reason = isDeepStrictEqual(before, now)
+      ? pending.map(({ from }) => findAbsentSender(deployment, from)).find((found) => found !== undefined)
+      : "this version forwards other values";
+    if (reason === undefined) return [];
+    return [
+      { kind: "pending", text: `${printInstance(receiver)} may have yet to apply a logged forward, but ${reason}` },
+    ];
+  });
+}
+
+function findAbsentSender({ roles }: Deployment, { role, id }: LogicalAddress): string | undefined {
+  const sender = roles.get(role);
+  const exists = sender !== undefined && (sender.isOpen || sender.instances.has(id));
+  return exists ? undefined : `its sender ${role}/${id} is not part of this run`;
+}
+
 function findDeliveryProblem(
-  { roles }: Deployment,
+  deployment: Deployment,
   instance: InstanceAddress,
   [name, senderRole, senderId, payload, clock]: WrittenInput,
 ): string | undefined {
+  const { roles } = deployment;
   const role = roles.get(instance.role);
   const handler = role?.handlers.get(name);
   if (role?.components[handler?.replicated?.component ?? -1]?.name !== instance.component) {
@@ -173,10 +216,10 @@ function findDeliveryProblem(
   }
   if (handler?.replicated?.readsClock === true && clock === undefined)
     return `${instance.role}.${name} now reads the clock`;
-  const sender = roles.get(senderRole);
-  if (sender === undefined || !(sender.isOpen || sender.instances.has(senderId)))
-    return `its sender ${senderRole}/${senderId} is not part of this run`;
-  const problem = sender.external ? handler?.input?.read(senderRole, encodedOf(payload)).problem : undefined;
+  const absence = findAbsentSender(deployment, { role: senderRole, id: senderId });
+  if (absence !== undefined) return absence;
+  const isExternal = roles.get(senderRole)?.external === true;
+  const problem = isExternal ? handler?.input?.read(senderRole, encodedOf(payload)).problem : undefined;
   return problem && `${instance.role}.${name} no longer accepts its message (${problem})`;
 }
 

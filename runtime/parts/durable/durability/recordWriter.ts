@@ -134,7 +134,7 @@ export class RecordWriter implements ChangeListener {
    *
    * @throws TypeError when a value cannot be stored. The caller must then call {@link forget}.
    */
-  changes(activity: StateActivity, own: readonly RuntimeState[]): Encoded {
+  changes(activity: StateActivity, own: readonly Pick<RuntimeState, "report">[]): Encoded {
     try {
       return items.write(() => this.#writeChanges(activity, own));
     } catch (error) {
@@ -142,7 +142,7 @@ export class RecordWriter implements ChangeListener {
     }
   }
 
-  #writeChanges({ changes, overlaid, bytes }: StateActivity, own: readonly RuntimeState[]): void {
+  #writeChanges({ changes, overlaid, bytes }: StateActivity, own: readonly Pick<RuntimeState, "report">[]): void {
     this.#isActivation = true;
     this.#mayRepeat = changes.length > 1;
     for (const change of changes) change.report(this);

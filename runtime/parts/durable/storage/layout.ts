@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { ComponentRoute } from "../../../wire/routing/routingTable.ts";
 import type { Definitions, RoleSchema } from "../../../../decorators/schema.ts";
 import type { DeployedRole, Deployment, DeployedComponent } from "../../../system/deployment.ts";
+import { loggedReceivers } from "../../../system/coordinationLayout.ts";
 import { digestKeyConstants, sampleOwners } from "../../../system/placement.ts";
 import type { InstanceAddress } from "../../../wire/address.ts";
 import { digest } from "../../../wire/routing/tableVersion.ts";
@@ -72,11 +73,32 @@ export interface ComponentLayout {
   readonly coordinator?: string | undefined;
   /** The state that only a loan sees whole. */
   readonly lending?: Pick<ComponentRoute, "lent" | "merges"> | undefined;
+  /** The component whose log holds the forwards to this one, and their types. */
+  readonly logged?: ComponentRoute["logged"] | undefined;
 }
 
 /** Returns `Role/id#component`. */
 export function componentName({ role, id, component }: Omit<InstanceAddress, "partition">): string {
   return `${role}/${id}#${component}`;
+}
+
+/** Lists the instances of the component `Role/id#component`. */
+export function listPartitions(name: string, { partitions }: ComponentLayout): readonly InstanceAddress[] {
+  const [slash, hash] = [name.indexOf("/"), name.lastIndexOf("#")];
+  const address = { role: name.slice(0, slash), id: name.slice(slash + 1, hash), component: name.slice(hash + 1) };
+  return Array.from({ length: partitions }, (_, partition) => ({ ...address, partition }));
+}
+
+/** Lists each instance that receives logged forwards, with their sender. */
+export function listLoggedStreams({ components }: Layout): readonly Record<"sender" | "receiver", InstanceAddress>[] {
+  return Object.entries(components).flatMap(([name, layout]) => {
+    const { by: component } = layout.logged ?? {};
+    if (component === undefined) return [];
+    return listPartitions(name, layout).map((receiver) => ({
+      sender: { ...receiver, component, partition: 0 },
+      receiver,
+    }));
+  });
 }
 
 /**
@@ -119,12 +141,13 @@ export function hasHadMigration({ migrations }: Layout, { name, digest }: Record
 }
 
 /**
- * Tests whether a component has durable fields, or must remember that it has started because its node has some. The
- * state of a durable component's coordinator counts as that component's.
+ * Tests whether a component has durable fields, is an end of logged forwards, or must remember that it has started
+ * because its node has durable fields. The state of a durable component's coordinator counts as that component's.
  */
 function storesState({ components, timers }: DeployedRole, component: DeployedComponent): boolean {
-  const { name, durable, coordinates } = component;
-  if (durable.length > 0) return true;
+  const { name, durable, coordinates, route } = component;
+  if (durable.length > 0 || route.logged !== undefined) return true;
+  if (loggedReceivers({ components }, name).length > 0) return true;
   if (coordinates !== undefined && components[coordinates]?.durable.length !== 0) return false;
   if (components.every((other) => other.durable.length === 0)) return false;
   return [...timers.values()].some(
@@ -158,6 +181,7 @@ function componentLayout(
     ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
+    ...(route.logged !== undefined && { logged: route.logged }),
   };
 }
 
@@ -232,6 +256,8 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   if (before.coordinator !== now.coordinator) {
     return `${name} had ${coordinated(before)}, and now has ${coordinated(now)}`;
   }
+  if (before.logged?.by !== now.logged?.by)
+    return `the forwards to ${name} are now logged by ${now.logged?.by ?? "no component"}`;
   if (JSON.stringify(before.lending) !== JSON.stringify(now.lending)) return `${name} now lends or shares other fields`;
   if (now.partitions === 1) return undefined; // one partition holds every key
   if (before.keys.join() !== now.keys.join() && !onlyAddsOrRemovesKeys(before, now)) {
@@ -293,8 +319,8 @@ export type DataProblem =
   /** A log is missing, damaged or not the recorded one. `riven migrate --accept-data-loss` discards it. */
   | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
   /**
-   * A partition has yet to apply a decision that this deployment cannot deliver. A run of the old version resolves
-   * this.
+   * A partition has yet to apply a decision or a forward that this deployment cannot deliver. A run of the old version
+   * resolves this.
    */
   | { readonly kind: "pending"; readonly text: string }
   /** The durable fields of a role have changed. `riven migrate` converts them. */

@@ -94,15 +94,16 @@ function ordersRead({ activations }: SimulatedRun): ReadonlySet<Cell> {
 type TouchesByCell = ReadonlyMap<Cell, readonly ActivationAccess[]>;
 
 /**
- * Groups the accesses by incarnation and cell. If partitions apply a replicated activation after a restart, it belongs
- * to the incarnation in which it was decided.
+ * Groups the accesses by incarnation and cell. If a replicated activation or a logged forward is applied after a restart,
+ * it belongs to the incarnation that has logged it.
  */
 function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<TouchesByCell> {
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
     const isReplicated = isRound(deployment, activation);
+    const isLogged = activation.fragments.some(({ durability }) => durability.logsForwards);
     for (const fragment of activation.fragments) {
-      const { incarnation } = isReplicated ? activation : fragment;
+      const { incarnation } = isReplicated || isLogged ? activation : fragment;
       const { accesses } = isReplicated ? firstRunOf(fragment, activation) : fragment;
       const byCell = entry(incarnations, incarnation, () => new Map());
       for (const access of accesses) entry(byCell, access.cell, () => []).push({ activation, access });

@@ -114,8 +114,8 @@ function addSurvivors(graph: ActivationGraph, activations: readonly Activation[]
 }
 
 /** Tests whether a fragment logged protocol state, as opposed to the runtime's own records. */
-function loggedState({ accesses, durability: { wroteRecord, appended } }: Fragment): boolean {
-  return wroteRecord && (appended.length > 0 || accesses.some(({ kind }) => kind !== "read"));
+function loggedState({ accesses, durability: { wroteRecord, logsForwards, appended } }: Fragment): boolean {
+  return logsForwards || (wroteRecord && (appended.length > 0 || accesses.some(({ kind }) => kind !== "read")));
 }
 
 function isStart({ cause }: Activation): boolean {

@@ -20,7 +20,7 @@ function open<T extends object>(
   thaws = false,
 ) {
   const limits = { ...SIZE_LIMITS, pieceBytes, dueBytes: 0 };
-  const durable = new Durability(names, log, new Journals(), [], limits);
+  const durable = new Durability(names, log, new Journals(), [], undefined, limits);
   const membrane = createMembrane(object, { durable });
   durable.recover(undefined, thaws);
   const activate = (handler: (object: T) => unknown, fails = false): void => {

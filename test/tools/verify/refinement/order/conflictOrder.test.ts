@@ -50,6 +50,7 @@ const sketches = (partitionCount: number): fc.Arbitrary<readonly Sketch[]> =>
 const durability: Durability = {
   position: undefined,
   wroteRecord: false,
+  logsForwards: false,
   appended: [],
   stableAt: undefined,
   lost: false,

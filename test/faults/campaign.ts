@@ -41,12 +41,20 @@ const LAYOUTS = {
   twopc: { partitions: 2, processes: 3 },
   "lock-server": { partitions: 2, processes: 3 },
   ledger: { partitions: 2, processes: 3 },
+  credits: { partitions: 2, processes: 3 },
   leases: { partitions: 2, processes: 3 },
 };
 /** The nodes without any one of which the sample must make progress. */
-const DISPENSABLE = { paxos: /./, twopc: /^$/, "lock-server": /^Directory\//, ledger: /^$/, leases: /^$/ };
+const DISPENSABLE = {
+  paxos: /./,
+  twopc: /^$/,
+  "lock-server": /^Directory\//,
+  ledger: /^$/,
+  credits: /^$/,
+  leases: /^$/,
+};
 /** The samples that answer every call unless a process crashes. In the others, a failover or a timeout may discard one. */
-const LOSSLESS: readonly SampleName[] = ["twopc", "ledger", "leases"];
+const LOSSLESS: readonly SampleName[] = ["twopc", "ledger", "credits", "leases"];
 /** A clock only jumps ahead, because one that goes back would break the invariants of the original too. */
 const SKEW_MILLISECONDS = 5000;
 const PATIENCE_SECONDS = 30;

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { runCampaign, Violation, type CampaignOptions } from "./campaign.ts";
 import { WORKLOADS, type SampleName } from "./workloads.ts";
 
-const USAGE = `Usage: npm run test:nightly -- faults [paxos] [twopc] [lock-server] [ledger] [leases] [planted]
+const USAGE = `Usage: npm run test:nightly -- faults [paxos] [twopc] [lock-server] [ledger] [credits] [leases] [planted]
          [--bug <part of a name>] [--rounds <n>] [--seed <n>] [--verbose]
 
 Without names, runs everything. Each round injects one or two faults; the default is 30 rounds for each sample.
@@ -71,6 +71,13 @@ const PLANTED: Record<
       "(ofPartition, partition) => $1(partition === 0 ? ofPartition : {})",
     ),
     symptom: /the balances add up|the epoch never falls/,
+  },
+  "a repeated forward is skipped": {
+    sample: "credits",
+    faults: 4,
+    only: { fault: "kill", victims: /executor/ },
+    plant: replacing(/this\.#context\.runSilently\(.*\);/, "this.#applied++;"),
+    symptom: /no credit is lost.*The original keeps/,
   },
   "an emptied directory serves": {
     sample: "lock-server",

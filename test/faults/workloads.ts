@@ -11,6 +11,9 @@ import paxosSystem from "../../samples/paxos/run.ts";
 import * as twopc from "../../samples/twopc/protocol.ts";
 import twopcRewrite from "../../samples/twopc/rewritten/index.ts";
 import twopcSystem from "../../samples/twopc/run.ts";
+import * as credits from "./credits/protocol.ts";
+import creditsRewrite from "./credits/rewritten/index.ts";
+import creditsSystem from "./credits/run.ts";
 import * as leases from "./leases/protocol.ts";
 import leasesRewrite from "./leases/rewritten/index.ts";
 import leasesSystem from "./leases/run.ts";
@@ -206,6 +209,24 @@ async function ledgerWorker(client: Client<ledger.Client>, session: Session): Pr
   }
 }
 
+/** Each `append` credits every account once. It never pauses, so that most crashes leave forwards pending. */
+async function creditsWorker(client: Client<credits.Client>, session: Session): Promise<void> {
+  const visit = async (deadline: number): Promise<true> => {
+    const replica = client.at(credits.Replica, "replica", { deadline });
+    await replica.append({ accounts: ACCOUNTS });
+    const before = await replica.commit();
+    const balances = await Promise.all(ACCOUNTS.map((account) => replica.balance({ account })));
+    const after = await replica.commit();
+    session.require("no credit is lost", before <= ACCOUNTS.length * Math.min(...balances));
+    session.require("no credit is repeated", ACCOUNTS.length * Math.max(...balances) <= after);
+    return true;
+  };
+  while (!session.isOver) {
+    if (await session.attempt(({ deadline }) => visit(deadline))) session.completed++;
+    else await elapse(PAUSE_MILLISECONDS);
+  }
+}
+
 const LEASE_TABLES = [
   [leases.Leases, "east"],
   [leases.Leases, "west"],
@@ -259,6 +280,12 @@ export const WORKLOADS = {
     folder: "test/faults/ledger",
     role: ledger.Client,
     work: ledgerWorker,
+  },
+  credits: {
+    program: { system: creditsSystem, rewritten: creditsRewrite },
+    folder: "test/faults/credits",
+    role: credits.Client,
+    work: creditsWorker,
   },
   leases: {
     program: { system: leasesSystem, rewritten: leasesRewrite },

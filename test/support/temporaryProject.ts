@@ -1,4 +1,4 @@
-/** Projects on disk, outside the repository, in which `riven` resolves to the repository's sources. */
+/** Projects on disk, outside the repository, in which `riven` resolves to this checkout. */
 import { mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -5,11 +5,12 @@
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { JEST, root, run } from "./lib/commands.mjs";
 import { ensureBuilt } from "./lib/ensureBuilt.mjs";
 import { ensureInstalled } from "./lib/ensureInstalled.mjs";
 import { runStaticChecks, STATIC_CHECKS } from "./lib/staticChecks.mjs";
+import { formatTimes } from "./lib/testTimes.mjs";
 
 const CHECKS_OF_TIER = {
   standard: ["types"],
@@ -19,8 +20,6 @@ const CHECKS_OF_TIER = {
 };
 
 const SEQUENCER = ["--testSequencer", join(root, "test/support/jest/longestFirst.cjs")];
-/** The number of test files whose times a whole tier prints. */
-const SLOWEST = 20;
 
 /** Returns the arguments with which Jest runs a whole tier. */
 function selectionOf(tier) {
@@ -41,10 +40,14 @@ function selectionOf(tier) {
 function runJest(args, env, printsTimes) {
   const scratch = mkdtempSync(join(tmpdir(), "riven-test-"));
   const reportFile = join(scratch, "jest.json");
+  const loadingFile = join(scratch, "loading.jsonl");
   try {
-    const status = run([[JEST, "--ci", "--json", `--outputFile=${reportFile}`, ...args]], env);
+    const status = run([[JEST, "--ci", "--json", `--outputFile=${reportFile}`, ...args]], {
+      ...env,
+      RIVEN_LOADING_TIMES: loadingFile,
+    });
     const reports = existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, "utf8")).testResults : [];
-    if (printsTimes) printSlowest(reports);
+    if (printsTimes) console.log(`\n${formatTimes(reports, readLoadingTimes(loadingFile))}`);
     const files = reports.map(countFile);
     const isUnexplained = status !== 0 && files.every(({ failed }) => failed === 0);
     return isUnexplained ? [...files, { passed: 0, failed: 1 }] : files;
@@ -53,18 +56,10 @@ function runJest(args, env, printsTimes) {
   }
 }
 
-/** Jest reports only the time of a suite. Each of its files is a `describe` block, which is named by its path. */
-function printSlowest(reports) {
-  const seconds = new Map();
-  for (const { name, assertionResults } of reports) {
-    for (const { ancestorTitles, duration } of assertionResults) {
-      const file = name.endsWith(".suite.ts") ? ancestorTitles[0] : relative(root, name);
-      seconds.set(file, (seconds.get(file) ?? 0) + (duration ?? 0) / 1000);
-    }
-  }
-  const slowest = [...seconds].sort((a, b) => b[1] - a[1]).slice(0, SLOWEST);
-  console.log("\nThe slowest files:");
-  for (const [file, time] of slowest) console.log(`${time.toFixed(0).padStart(5)} s  ${file}`);
+/** Reads what test/suites/importSuite.ts has written. */
+function readLoadingTimes(file) {
+  const lines = existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
+  return new Map(lines.map((line) => JSON.parse(line)));
 }
 
 /** A test file that cannot load counts as one failure. */
@@ -76,9 +71,11 @@ function countFile({ status, assertionResults }) {
 if (!ensureInstalled(root)) process.exit(1);
 const [tier, ...args] = process.argv.slice(2);
 const isWhole = args.length === 0;
+// The build uses one core, and so does the type check.
+const checks = runStaticChecks(isWhole ? CHECKS_OF_TIER[tier] : []);
 // The tests that need dist would build it too, but other workers might have to wait for them.
 const results = isWhole && !ensureBuilt() ? [{ passed: 0, failed: 1 }] : [];
-if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
+results.push(await checks);
 results.push(...runJest(isWhole ? [...SEQUENCER, ...selectionOf(tier)] : args, { RIVEN_TIER: tier }, isWhole));
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);

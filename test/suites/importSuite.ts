@@ -2,7 +2,7 @@
  * Jest loads and warms up the compiler again for each file that it runs, which takes longer than most files' tests.
  * A tier therefore runs a few suites, each of which imports the test files of some folders, in alphabetical order.
  */
-import { readdirSync } from "node:fs";
+import { appendFileSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 
 /** A file belongs to the first suite with a prefix of its path. The last suite takes all that remain. */
@@ -32,10 +32,18 @@ const WITHOUT_TESTS = /^(fixtures|\.tmp)$|\/node_modules$/;
 export function importSuite(suite: Suite): void {
   const files = testFiles().filter((file) => suiteOf(file) === suite && belongsToTier(file));
   for (const file of files) {
+    const start = performance.now();
     describe(`test/${file}`, () => {
       jest.requireActual(join(TESTS, file));
     });
+    recordLoading(`test/${file}`, performance.now() - start);
   }
+}
+
+/** Jest's report has the times of the tests only, so scripts/test.mjs asks for these. */
+function recordLoading(file: string, milliseconds: number): void {
+  const log = process.env["RIVEN_LOADING_TIMES"];
+  if (log !== undefined) appendFileSync(log, `${JSON.stringify([file, milliseconds])}\n`);
 }
 
 /** The name of a test file states its tier. A push and a night have two tiers in each suite, and the nightly files run by themselves. */

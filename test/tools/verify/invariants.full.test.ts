@@ -41,7 +41,7 @@ describe.each(BOTH)("the system %s", (_name, rewritten) => {
     const [found] = violations;
     expect(found?.kind).toBe("invariant");
     expect(found?.summary).toMatch(
-      /"the invariant of this test" does not hold after the last of these steps\..*protocol itself/,
+      /"the invariant of this test" does not hold after audit-\d.* handled noted\(.*protocol itself/,
     );
     const steps = found?.trace.filter((line) => line.includes(" handled ")) ?? [];
     expect(steps.at(-1)).toMatch(/^audit-\d.* handled noted\(/);

@@ -22,16 +22,19 @@ export function findViolatedInvariant(
   history: readonly ExternalEvent[],
 ): Problem | undefined {
   for (const { name, holds } of invariants) {
-    const failure = evaluateInvariant(() => holds(history), `The invariant ${JSON.stringify(name)} does not hold.`);
+    const failure = evaluateInvariant(
+      () => holds(history),
+      () => `The invariant ${JSON.stringify(name)} does not hold.`,
+    );
     if (failure !== undefined) return { ...failure, trace: printHistory(history) };
   }
   return undefined;
 }
 
 /** Returns undefined if the invariant holds. The first line of an error that it throws continues the summary. */
-export function evaluateInvariant(holds: () => boolean, summary: string): Omit<Problem, "trace"> | undefined {
+export function evaluateInvariant(holds: () => boolean, summarise: () => string): Omit<Problem, "trace"> | undefined {
   try {
-    return holds() ? undefined : { kind: "invariant", summary };
+    return holds() ? undefined : { kind: "invariant", summary: summarise() };
   } catch (error) {
     const [first = "", ...rest] = String(error).split("\n");
     const explanation = rest
@@ -41,7 +44,7 @@ export function evaluateInvariant(holds: () => boolean, summary: string): Omit<P
       .trim();
     return {
       kind: "invariant",
-      summary: `${summary} ${first}${/[.!?:]$/.test(first) ? "" : "."}`,
+      summary: `${summarise()} ${first}${/[.!?:]$/.test(first) ? "" : "."}`,
       ...(explanation !== "" && { explanation }),
     };
   }

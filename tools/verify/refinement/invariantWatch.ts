@@ -79,12 +79,12 @@ export class InvariantWatch implements NodeWatch {
   }
 
   #check(snapshot: ClusterSnapshot): void {
+    const last = this.#steps.at(-1);
+    const when = (): string => (last ? `after ${this.#lastSteps().at(-1) ?? ""}` : "in the initial state");
     for (const { name, always } of this.#invariants) {
-      const last = this.#steps.at(-1);
-      const when = last === undefined ? "in the initial state" : "after the last of these steps";
       const failure = evaluateInvariant(
         () => always(snapshot),
-        `The invariant ${JSON.stringify(name)} does not hold ${when}.`,
+        () => `The invariant ${JSON.stringify(name)} does not hold ${when()}.`,
       );
       if (failure === undefined) continue;
       this.violated = {

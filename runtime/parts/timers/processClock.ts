@@ -116,7 +116,8 @@ export class ProcessClock implements TimerClock {
       () => {
         this.#ring(handler, pending, lane);
       },
-      Math.min(milliseconds, LONGEST_TIMEOUT),
+      // Node warns of a negative delay, which a timer has that became due while the others ran.
+      Math.min(Math.max(milliseconds, 0), LONGEST_TIMEOUT),
     );
   }
 

@@ -439,8 +439,8 @@ const entries = {
   RVN218: {
     name: "order-dependent-update",
     severity: "error",
-    label: "this update depends on the order or repetition of messages",
-    help: "use an update that commutes and is idempotent, such as adding to a set.",
+    label: "this update depends on the order of messages",
+    help: "use an update that commutes, such as adding to a set.",
   },
   RVN220: {
     name: "order-dependent-read",

@@ -6,7 +6,6 @@ import { catchForEachKey } from "./catchForEachKey.ts";
 import { changeMoves } from "./changeMoves.ts";
 import { cloneDefault } from "./cloneDefault.ts";
 import { computeBefore } from "./computeBefore.ts";
-import { countSenders } from "./countSenders.ts";
 import { deduplicate } from "./deduplicate.ts";
 import { delayOutputs } from "./delayOutputs.ts";
 import { giveUpOrder } from "./giveUpOrder.ts";
@@ -26,7 +25,7 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN213: [changeMoves],
   RVN215: [delayOutputs, changeMoves],
   RVN216: [changeMoves],
-  RVN218: [delayOutputs, countSenders, changeMoves],
+  RVN218: [delayOutputs, changeMoves],
   RVN220: [delayOutputs, changeMoves],
   RVN222: [delayOutputs, deduplicate, assumeDependency],
   RVN227: [delayOutputs, changeMoves],

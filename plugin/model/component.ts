@@ -41,8 +41,6 @@ export type KeySegment =
 export type Channel =
   /** At most once, in any order. A loss is an omission failure, whereas a duplicate would be a new message. */
   | "once"
-  /** At least once while both ends are up, in any order. The effects must be commutative and idempotent. */
-  | "repeatable"
   /** Exactly once while both ends are up, in any order. The runtime provides it with an `ordered` channel. */
   | "reliable"
   /** Exactly once, in the order in which the sending instance sent. A receiver that misses a forward stalls. */
@@ -81,6 +79,8 @@ export interface Forward {
   readonly channel?: Channel;
   /** The sender stores the forward in its log, and repeats it after a crash. See rules/composition/loggedForwards.ts. */
   readonly isLogged?: true;
+  /** Marks a reliable forward whose receiver behaves the same in every order of its inputs. */
+  readonly commutes?: true;
   /**
    * On an acknowledged channel, a captured or hoisted value that makes the forward a no-op unless it exceeds the value
    * of every earlier forward. If absent, every forward may have an effect.

@@ -26,6 +26,8 @@ import {
   type PartitioningStep,
 } from "../rules/rule.ts";
 
+const IN_ANY_ORDER = { channel: "reliable", commutes: true } as const;
+
 /** Slices a refused step. Stateful forwards are unordered, and no output waits for them. */
 export function forceStep(step: DecouplingStep): readonly HandlerSlice[] {
   const { protocol, role } = step;
@@ -37,14 +39,14 @@ export function forceStep(step: DecouplingStep): readonly HandlerSlice[] {
       .filter((fragment) => !continuingFragments(step).includes(fragment))
       .flatMap((fragment) =>
         forceSlices(protocol, role, fragment, step.owned).map((sliced): HandlerSlice =>
-          stateful.includes(fragment) ? { ...sliced, channel: "repeatable" } : sliced,
+          stateful.includes(fragment) ? { ...sliced, ...IN_ANY_ORDER } : sliced,
         ),
       ),
     ...step.returned.flatMap((fragment) =>
       forceSlices(protocol, role, fragment).map((sliced): HandlerSlice => ({
         ...sliced,
         to: main?.name ?? "main",
-        channel: "repeatable",
+        ...IN_ANY_ORDER,
       })),
     ),
   ];

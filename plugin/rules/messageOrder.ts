@@ -232,10 +232,10 @@ function* forksAtEntry(
   }
 }
 
-/** Repeatable forwards do not count, because their rule has proved that they commute. */
+/** Forwards that commute do not count, because their order makes no difference. */
 function isWrittenDownstream(role: Role, components: readonly Component[], field: string | undefined): boolean {
   return components
-    .flatMap(({ forwards }) => forwards.filter(({ channel }) => channel !== "repeatable"))
+    .flatMap(({ forwards }) => forwards.filter(({ commutes }) => commutes !== true))
     .flatMap((forward) => movedEffects(role, forward))
     .some((effect) => effect.kind === "write" && (field === undefined || effect.cell.field === field));
 }

@@ -100,7 +100,7 @@ export interface Separation {
 }
 
 /** Statements that move out of their handler. */
-export interface HandlerSlice extends Pick<Forward, "channel" | "isLogged" | "above" | "wakes"> {
+export interface HandlerSlice extends Pick<Forward, "channel" | "commutes" | "isLogged" | "above" | "wakes"> {
   readonly handler: string;
   readonly slice: Slice;
   /** @defaultValue The step's new component. */

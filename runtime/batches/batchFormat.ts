@@ -44,7 +44,8 @@ export const HAS_CAUSE = 64;
 export const HAS_ATTACHMENTS = 128;
 export const ALL_FLAGS = 2 * HAS_ATTACHMENTS - 1;
 
-export const CHANNELS: readonly InternalChannel[] = ["repeatable", "ordered", "acknowledged"];
+/** The channels, by their number in a frame. */
+export const CHANNELS: readonly (InternalChannel | undefined)[] = [undefined, "ordered", "acknowledged"];
 /** About fifty days, which stands for no deadline. No request waits that long in a queue. */
 export const LONGEST_WAIT = 2 ** 32 - 1;
 export const LONGEST_REQUEST_ID = 64;

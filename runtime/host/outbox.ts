@@ -91,11 +91,7 @@ export class Outbox implements MessageSender {
     this.#routes = routes;
     this.#isExternal = routes.role.external;
     this.#rules = routes.role.external ? deployment.rules.external : deployment.rules.server;
-    this.#streams = {
-      repeatable: stream("repeatable"),
-      ordered: stream("ordered"),
-      acknowledged: stream("acknowledged"),
-    };
+    this.#streams = { ordered: stream("ordered"), acknowledged: stream("acknowledged") };
     this.#scope = scope;
     this.#requireScheduler = requireScheduler;
     this.#router = new Router(instance);

@@ -88,6 +88,7 @@ function findChannelProblem(
   { internal, channel, above, parks, wakes, replies }: HandlerRoute,
   sealedBy: SealedColumns | undefined,
 ): string | undefined {
+  if (![undefined, "ordered", "acknowledged"].includes(channel)) return `has the unknown channel ${String(channel)}`;
   if (internal !== true && channel !== undefined) return "has a channel, and is not internal";
   if (internal !== true && wakes !== undefined) return "wakes messages, and is not internal";
   if (channel !== "acknowledged" && above !== undefined) return "has a bound, and its channel is not acknowledged";

@@ -63,8 +63,9 @@ export interface DeployedHandler {
   readonly component: number;
   readonly key?: KeyFunction | undefined;
   readonly internal: boolean;
-  /** This and the next three properties are those of the {@link HandlerRoute}. */
+  /** This and the next seven properties are those of the {@link HandlerRoute}. */
   readonly channel: HandlerRoute["channel"];
+  readonly commutes?: HandlerRoute["commutes"];
   readonly above?: HandlerRoute["above"];
   readonly parks?: HandlerRoute["parks"];
   readonly wakes?: HandlerRoute["wakes"];

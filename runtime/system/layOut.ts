@@ -216,6 +216,7 @@ function deployHandlers(
       key,
       internal,
       channel,
+      commutes: route.commutes,
       above,
       yields: route.yields,
       logged: route.logged,

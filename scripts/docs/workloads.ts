@@ -95,7 +95,7 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
   RVN222: {
     client: {
       request: 'this.station.vote({ poll: "p", name: "ann" });',
-      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
+      noted: 'for (let i = 0; i < 2; i++) this.station.voteByPost({ poll: "p", name: "bob" });',
     },
   },
   RVN227: {

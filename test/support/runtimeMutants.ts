@@ -305,10 +305,8 @@ export const neverResends: Mutant = () => ({
 /** Lets messages to `@Fifo` handlers overtake each other. */
 export const reordersFifoMessages: Mutant = () => ({ transmit: (arrival, next) => next({ ...arrival, fifo: false }) });
 
-/** Handles some forwards twice, on channels that guarantee exactly-once handling. */
-export const duplicatesForwards = duplicates(
-  ({ content }) => content.kind === "forward" && content.outgoing.stream?.channel !== "repeatable",
-);
+/** Handles some forwards twice. */
+export const duplicatesForwards = duplicates(({ content }) => content.kind === "forward");
 
 /** Handles some messages between nodes twice. */
 export const duplicatesMessages = duplicates(({ content }) => content.kind === "message");
@@ -319,9 +317,9 @@ function duplicates(isAffected: (packet: Packet) => boolean): Mutant {
     const copies = new WeakSet<Packet>();
     return {
       accept(packet, message, next) {
-        if (copies.has(packet)) return [message];
+        if (copies.has(packet)) return [context.derive(message, { stream: undefined })];
         if (isAffected(packet) && context.scheduler.choose(4, "network") === 0) {
-          const copy: Packet = { ...packet, isDuplicate: true };
+          const copy: Packet = { ...packet };
           copies.add(copy);
           context.transmit(copy);
         }

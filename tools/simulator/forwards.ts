@@ -1,32 +1,26 @@
-/** Tracks the forwards of a run: which wait for their link to resume, which are duplicated, and which a restart discards. */
+/** Tracks the forwards of a run: which wait for their link to resume, and which a restart discards. */
 import type { DeployedNode, Deployment, Message, MessageParts } from "../../runtime/index.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { Arrival, PacketContent, Packet } from "./network.ts";
-import { pick } from "./schedulers/streams.ts";
 import type { ChannelCounts } from "./trace/run.ts";
-
-/** One in this many repeatable forwards is duplicated; 0 means none. Each run draws its own value. */
-const DUPLICATION_RATES = [0, 5, 2] as const;
 
 export class Forwards {
   readonly #deployment: Deployment;
-  readonly #scheduler: Scheduler;
   readonly #incarnations: Incarnations;
-  readonly #duplication: number;
   /** Maps each sent message to its packet's content, because a host may hold a message and release it later. */
   readonly #contents = new Map<Message, PacketContent>();
   /** Forwards on reliable channels that have not been applied. */
   readonly #outstanding = new Map<Message, Packet>();
   /** Lost packets that their links will send again. */
   #lost: Arrival[] = [];
-  readonly #counts = { once: 0, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0 };
+  readonly #counts = { once: 0, ordered: 0, acknowledged: 0, stalled: 0 };
 
   constructor(deployment: Deployment, scheduler: Scheduler, incarnations: Incarnations) {
     this.#deployment = deployment;
-    this.#scheduler = scheduler;
     this.#incarnations = incarnations;
-    this.#duplication = hasChannels(deployment) ? pick((n) => scheduler.choose(n, "network"), DUPLICATION_RATES) : 0;
+    // This choice decides nothing. Saved counterexamples begin with it, and their later choices must keep their places.
+    if (hasChannels(deployment)) scheduler.choose(3, "network");
   }
 
   get counts(): Omit<ChannelCounts, "held" | "parked" | "predicted" | "unpredicted"> {
@@ -58,20 +52,12 @@ export class Forwards {
 
   noteHandled(incoming: Message): void {
     const content = this.#contents.get(incoming);
-    if (content?.kind !== "forward" || content.outgoing.stream === undefined) return;
-    if (!this.#outstanding.delete(content.outgoing)) this.#counts.repeated++;
+    if (content?.kind === "forward") this.#outstanding.delete(content.outgoing);
   }
 
   /** Counts a forward that waits at its destination for the end of a barrier. */
   noteStalled(outgoing: Message): void {
     if (this.#outstanding.has(outgoing)) this.#counts.stalled++;
-  }
-
-  /** Decides whether an arriving packet will arrive again. */
-  isDuplicated({ content }: Packet): boolean {
-    if (this.#duplication === 0 || content.kind !== "forward" || content.outgoing.stream?.channel !== "repeatable")
-      return false;
-    return this.#scheduler.choose(this.#duplication, "network") === this.#duplication - 1;
   }
 
   /** Returns true if the link will send a lost packet again. Any other loss is an omission failure. */

@@ -24,7 +24,7 @@ export interface Interceptor {
   crash(process: SimulatedProcess, next: () => void): void;
   /** An instance releases a message or a forward. */
   send(outgoing: Message, origin: DeployedInstance, next: (outgoing: Message) => void): void;
-  /** A packet enters the network. This includes acknowledgements and duplicates. */
+  /** A packet enters the network. This includes acknowledgements. */
   transmit(arrival: Arrival, next: (arrival: Arrival) => void): void;
   /** A packet reaches its destination. `next` either delivers it or loses it. */
   arrive(packet: Packet, next: (packet: Packet) => void): void;

@@ -10,8 +10,6 @@ export interface Packet {
   /** The incarnation of the sending node. */
   readonly incarnation: number;
   readonly content: PacketContent;
-  /** True for the copy of a repeatable forward. */
-  readonly isDuplicate?: true;
 }
 
 export type PacketContent =
@@ -61,6 +59,7 @@ type TransmitHook = (arrival: Arrival, next: (arrival: Arrival) => void) => void
 export class Network {
   readonly hasOrderedLinks: boolean;
   readonly #intercept: TransmitHook;
+  readonly #roles: Deployment["roles"];
   readonly #fifoHandlers: ReadonlyMap<string, ReadonlySet<string>>;
   #clogs: readonly Clog[] = [];
   #hasOrder = false;
@@ -70,6 +69,7 @@ export class Network {
 
   constructor(deployment: Deployment, intercept: TransmitHook, hasOrderedLinks = false) {
     this.hasOrderedLinks = hasOrderedLinks;
+    this.#roles = deployment.roles;
     this.#fifoHandlers = fifoHandlers(deployment);
     this.#intercept = intercept;
   }
@@ -104,8 +104,9 @@ export class Network {
     const isFifo = this.#fifoHandlers.get(destination.role)?.has(handler) === true;
     const channel = isFifo && forwards === undefined ? "fifo" : forwards?.channel;
     const order = this.hasOrderedLinks ? "link" : channel;
-    // A link keeps the order of repeatable forwards too, but the rule that chooses that channel must not rely on it.
-    const isUnordered = order === "repeatable" && content.kind === "forward" && !isFifo;
+    // A link keeps the order of forwards that commute too, but their rule must not rely on it.
+    const commutes = this.#roles.get(destination.role)?.handlers.get(handler)?.commutes === true;
+    const isUnordered = commutes && !this.hasOrderedLinks && !isFifo;
     const arrival: Arrival = {
       kind: "arrival",
       isForward: content.kind !== "message" && origin.node === destination.node,

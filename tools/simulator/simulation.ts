@@ -193,7 +193,7 @@ class Simulation {
 
   #summary(isQuiescent: boolean): SimulatedRun {
     if (isQuiescent) this.#ledger.finish();
-    const { once, repeatable, ordered, acknowledged } = this.#forwards.counts;
+    const { once, ordered, acknowledged } = this.#forwards.counts;
     const run: Omit<SimulatedRun, "hash"> = {
       deployment: this.#deployment,
       hasOrderedLinks: this.#network.hasOrderedLinks,
@@ -208,7 +208,7 @@ class Simulation {
       shards: this.#incarnations.shards,
       operations: this.#external.operations,
       faults: this.#injector?.counts ?? NO_FAULTS,
-      forwards: once + repeatable + ordered + acknowledged,
+      forwards: once + ordered + acknowledged,
       channels: { ...this.#forwards.counts, ...this.#cluster.channelCounters },
       coordination: this.#rounds.counts,
       pendingTimers: this.#gather((instance) => this.#cluster.pendingTimers(instance)),
@@ -287,15 +287,13 @@ class Simulation {
 
   #arrive(arrival: Arrival): void {
     const { packet } = arrival;
-    const { content, destination, isDuplicate } = packet;
+    const { content, destination } = packet;
     if (this.#injector?.losesMessage(packet, this.#isStale(packet)) === true) {
       this.#interceptor.lose(packet, () => this.#forwards.noteLost(arrival) && this.#network.interrupt(arrival));
       return;
     }
     if (content.kind !== "report") this.#ensureStarted(destination);
-    if (this.#forwards.isDuplicated(packet)) this.#network.send({ ...packet, isDuplicate: true });
-    // The receiver counts the forwards of a stream, and a real link repeats none.
-    const message = isDuplicate ? this.#forwards.derive(content.outgoing, { stream: undefined }) : content.outgoing;
+    const message = content.outgoing;
     const accepted = this.#interceptor.accept(packet, message, () => this.#offer(destination, message));
     for (const incoming of accepted) this.#handle(destination, incoming);
     this.#sendReports(destination);

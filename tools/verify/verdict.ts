@@ -110,7 +110,7 @@ export interface Coverage extends FaultCounts {
   readonly completedOperations: number;
   /** Messages between components of one node. */
   readonly forwards: number;
-  /** Forwards by kind of channel, and how often channels stalled, redelivered, held or parked a message. */
+  /** Forwards by kind of channel, and how often channels stalled, held or parked a message. */
   readonly channels: ChannelCounts;
   /** The coordination rounds of partially partitioned components. */
   readonly coordination: CoordinationCounts;

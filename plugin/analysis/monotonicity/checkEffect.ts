@@ -1,6 +1,5 @@
 /**
- * Decides whether one write, send or journal append depends on the order or repetition of messages, and chooses the
- * reason to report.
+ * Decides whether one write, send or journal append depends on the order of messages, and chooses the reason to report.
  *
  * Accepted, because the send happens once for each id, and its payload is a function of that id:
  *
@@ -28,7 +27,7 @@ import { cellsOfRule, findUntestedWrite, findUndetermined, type GuardedEffect } 
 import { isDead, spanOfStateTest } from "./controlDependence.ts";
 import { isWrite, type EffectView, type GuardView } from "./views.ts";
 
-/** Returns the first reason why an effect is sensitive to message order or repetition, if there is one. */
+/** Returns the first reason why an effect is sensitive to the order of messages, if there is one. */
 export function checkEffect(
   component: ComponentView,
   rule: GuardedEffect,
@@ -145,15 +144,14 @@ function checkDeletion(component: ComponentView, rule: GuardedEffect): OrderBloc
   return { kind: "deletes", handler: nameOf(rule), span: effect.span, cell: effect.cell, other: user?.effect.span };
 }
 
-/** Refuses a send, journal append or increment that would happen again in a repeated activation. */
+/** Refuses a send, journal append or increment that happens in every activation after its condition became true. */
 function checkRepetition(
   component: ComponentView,
   { effect, control, guards, handler }: GuardedEffect,
 ): OrderBlocker | undefined {
   const isCount = component.writes.some((write) => write.effect === effect && write.update.kind === "count");
   const isIdempotent = effect.kind === "write" && !isCount;
-  if (isIdempotent || control.once !== undefined) return undefined;
-  if (control.monotone.length === 0 && !handler.forwarded) return undefined;
+  if (isIdempotent || control.once !== undefined || control.monotone.length === 0) return undefined;
   const other = spanOfStateTest(guards, handler.handler.nameSpan);
   return { kind: "not-once", handler: handler.handler.name, span: effect.span, other };
 }

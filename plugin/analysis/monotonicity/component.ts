@@ -38,18 +38,10 @@ export interface ComponentView {
   readonly monotoneState: MonotoneState;
 }
 
-export function viewComponent(
-  role: Exact<Role>,
-  forwarded: readonly string[],
-  parks: { readonly [handler: string]: ParkingKey },
-): ComponentView {
+export function viewComponent(role: Exact<Role>, parks: { readonly [handler: string]: ParkingKey }): ComponentView {
   const meaning = meaningOf(role);
   const handlers = role.handlers.map((handler) =>
-    viewHandler(handler, {
-      meaning,
-      forwarded: forwarded.includes(handler.name),
-      parking: lookUp(parks, handler.name),
-    }),
+    viewHandler(handler, { meaning, parking: lookUp(parks, handler.name) }),
   );
   const writes = handlers.flatMap(({ effects }) =>
     effects

@@ -47,7 +47,7 @@ export function describeSensitivity(
 
 function describeUpdate(kinds: ReadonlySet<string>, hasNested: boolean): string | undefined {
   if (kinds.has("max")) return "keep the maximum";
-  if (kinds.has("count")) return "count messages that are delivered exactly once";
+  if (kinds.has("count")) return "only count messages";
   if (kinds.has("delete")) return "delete an entry only after its last use";
   if (hasNested && !kinds.has("value")) return undefined;
   if (kinds.has("value") || kinds.has("create")) return "always store the same value";

@@ -1,6 +1,6 @@
 /**
- * Decides whether a component gives the same result regardless of the order and repetition of its inputs. Monotonic
- * decoupling needs that, because its forwards may be reordered and repeated.
+ * Decides whether a component gives the same result regardless of the order of its inputs. Monotonic decoupling needs
+ * that, because its forwards may be overtaken.
  *
  * Accepted, because any order of two or more voters sends the same message, once:
  *
@@ -16,10 +16,10 @@
  *       if (this.voters.size >= 2 && !this.told) { this.told = true; this.log.noted({ id: m.voter }); }
  *     }
  *
- * The state must be a join of the inputs: every write adds a contribution that does not depend on the state, and adding
- * it again changes nothing. The same set of inputs then yields the same state.
+ * The state must be a join of the inputs: every write adds a contribution that does not depend on the state, and
+ * commutes with the others. The same inputs then yield the same state.
  *
- * Effects that depend on the state must also be a function of the set of inputs. Such an effect has a monotone guard
+ * Effects that depend on the state must also be independent of their order. Such an effect has a monotone guard
  * and fires once per key, in the activation that makes the guard true, so every handler that can make the guard true
  * must test it. Its operands are a function of the key, not of that activation.
  */
@@ -40,12 +40,11 @@ import { exposeLoops } from "./substitution/exposeLoops.ts";
 import { substituteReads } from "./substitution/substituteReads.ts";
 
 /**
- * Finds the blockers that make a component sensitive to order or repetition, parking messages where that helps.
+ * Finds the blockers that make a component sensitive to order, parking messages where that helps.
  *
  * @param role A role projected onto one component: its handlers are exactly that component's code, and the component
  *   owns all state that they access.
- * @param input `forwarded` names the handlers whose messages arrive as at-least-once forwards. The others are direct
- *   inputs.
+ * @param input `forwarded` names the handlers whose messages are forwards, which cannot be parked.
  */
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
   const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
@@ -55,21 +54,17 @@ export function inferOrderSensitivity(role: Role, input: { readonly forwarded: r
   if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
   const ambiguous = findAmbiguousPresence(written);
   if (ambiguous.length > 0) return { blockers: ambiguous, parks: {}, facts: [] };
-  const exact = substituteReads(viewComponent(exposeLoops(written), input.forwarded, {}));
-  const withoutParking = analyse(exact, input.forwarded, {});
+  const exact = substituteReads(viewComponent(exposeLoops(written), {}));
+  const withoutParking = analyse(exact, {});
   if (withoutParking.blockers.length === 0) return withoutParking;
   const blocked = new Set(withoutParking.blockers.map(({ handler }) => handler));
   const parkings = Object.entries(findParkings(exact, input.forwarded));
   const parks = Object.fromEntries(parkings.filter(([handler]) => blocked.has(handler)));
-  return Object.keys(parks).length === 0 ? withoutParking : analyse(exact, input.forwarded, parks);
+  return Object.keys(parks).length === 0 ? withoutParking : analyse(exact, parks);
 }
 
-function analyse(
-  role: Exact<Role>,
-  forwarded: readonly string[],
-  parks: { readonly [handler: string]: ParkingKey },
-): OrderSensitivity {
-  const component = viewComponent(role, forwarded, parks);
+function analyse(role: Exact<Role>, parks: { readonly [handler: string]: ParkingKey }): OrderSensitivity {
+  const component = viewComponent(role, parks);
   const rules = component.handlers.flatMap(({ effects }) =>
     effects.map((view): GuardedEffect => {
       const write = component.writes.find(({ effect }) => effect === view.effect);

@@ -1,6 +1,5 @@
 /**
- * Decides whether a write is a join: an update that leaves the same state whatever the order of the messages, and
- * however often a forward is repeated.
+ * Decides whether a write is a join: an update that leaves the same state whatever the order of the messages.
  *
  * Accepted, because a set ends up with the same elements, and each id always gets the same name:
  *
@@ -69,7 +68,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
   const guards = view.guards.filter((guard) => !isAbsenceOf(guard.formula, cell));
   const isIfAbsent = operation === "putIfAbsent" || guards.length < view.guards.length;
   const write: PendingWrite = { role, view, guards, isIfAbsent };
-  // A container whose keys may be objects has no shape. Each copy of a message would add another key to it.
+  // A container whose keys may be objects has no shape. Each forward would bring a copy, which is another key.
   const untypedKeys = cell.keys.filter(
     (_, i) => shapeAt(role, { field: cell.field, keys: cell.keys.slice(0, i + 1) }) === undefined,
   );
@@ -142,9 +141,7 @@ function classifyIncrement(
   const isPositiveInteger = typeof by === "number" && Number.isInteger(by) && by > 0;
   const shape = shapeAt(role, view.effect.cell);
   const holdsNumber = shape?.kind === "scalar" && shape.gives === "number";
-  // A repeated forward would be counted twice.
-  if (!isPositiveInteger || !holdsNumber || view.handler.forwarded)
-    return refuse(write, { kind: "counts", ...siteOf(write), other: undefined });
+  if (!isPositiveInteger || !holdsNumber) return refuse(write, { kind: "counts", ...siteOf(write), other: undefined });
   if (write.isIfAbsent) return refuseAsNoJoin(write, "first-wins");
   const from = defaults.map((term) => nameTerm(term, [])).join();
   return classify(write, { kind: "count", by, from }, guards);

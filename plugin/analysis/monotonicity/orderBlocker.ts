@@ -1,5 +1,5 @@
 /**
- * The reasons why a component's result may depend on the order or repetition of its messages. For example,
+ * The reasons why a component's result may depend on the order of its messages. For example,
  *
  *     @On() put(m: { id: string; name: string }) { this.names.set(m.id, m.name); }
  *
@@ -46,8 +46,8 @@ export type OrderBlocker =
       /** Set if the writes are marks that guard different effects, or if one of them guards no effect. */
       readonly marks?: "something else" | "nothing";
     })
-  /** Increments commute, but a duplicate message is counted twice. `other` is a read of the counter. */
-  | (Site & { readonly kind: "counts"; readonly cell: Cell; readonly other: Span | undefined })
+  /** A sum that changes by anything but a positive integer constant. */
+  | (Site & { readonly kind: "counts"; readonly cell: Cell; readonly other: undefined })
   /** Another activation may run before or after a deletion. `other` is its access to the deleted entry. */
   | (Site & { readonly kind: "deletes"; readonly cell: Cell; readonly other: Span | undefined })
   /** The current state flows into an output or a write. */
@@ -91,7 +91,7 @@ export interface ParkingKey {
 }
 
 export interface OrderSensitivity {
-  /** Empty if the component is insensitive to the order and repetition of its messages. */
+  /** Empty if the component is insensitive to the order of its messages. */
   readonly blockers: readonly OrderBlocker[];
   /** The direct handlers whose messages must be parked, by name. */
   readonly parks: { readonly [handler: string]: ParkingKey };

@@ -31,12 +31,12 @@ export function findParkings(
   role: Exact<Role>,
   forwarded: readonly string[],
 ): { readonly [handler: string]: ParkingKey } {
-  const component = viewComponent(role, forwarded, {});
+  const component = viewComponent(role, {});
   const parks = new Map<string, ParkingKey>();
   for (const view of component.handlers) {
     const { handler, effects } = view;
     const [first] = effects;
-    if (view.forwarded || handler.trigger.kind !== "message" || first === undefined) continue;
+    if (forwarded.includes(handler.name) || handler.trigger.kind !== "message" || first === undefined) continue;
     const candidates = first.guards.flatMap((guard) => entryRequiredBy(guard) ?? []);
     const parking = candidates.find((entry) => guardsEveryEffect(entry, view) && canWaitFor(component, view, entry));
     if (parking !== undefined) parks.set(handler.name, parking);

@@ -197,7 +197,7 @@ export function findUntestedWrite(
 /**
  * Tests whether every activation that performs `write` then evaluates `rule` for the written keys. Omitting the test
  * for an entry that the activation itself writes is equivalent to testing afterwards. Testing before the write is not,
- * because a duplicate message would find the entry.
+ * because only a later message would find the entry.
  */
 function isEvaluatedAfter(
   component: ComponentView,

@@ -43,8 +43,6 @@ export interface WriteView extends EffectView {
 
 export interface HandlerView {
   readonly handler: Handler;
-  /** The handler's messages arrive as at-least-once forwards. */
-  readonly forwarded: boolean;
   readonly effects: readonly EffectView[];
   /** Returns the number of effects that precede the earliest read of a cell. */
   readonly after: (cell: Cell) => number;
@@ -53,9 +51,9 @@ export interface HandlerView {
 
 export function viewHandler(
   handler: Exact<Handler>,
-  context: { readonly meaning: CellMeaning; readonly forwarded: boolean; readonly parking: ParkingKey | undefined },
+  context: { readonly meaning: CellMeaning; readonly parking: ParkingKey | undefined },
 ): HandlerView {
-  const { meaning, forwarded, parking } = context;
+  const { meaning, parking } = context;
   const reads = handler.body?.reads ?? [];
   const written = new Map<Term, Stored>();
   for (const effect of handler.body?.effects ?? [])
@@ -96,7 +94,7 @@ export function viewHandler(
     return guardsOf(handler, { ...condition, term: asStored(condition.term, new Map(stored)) }, meaning);
   };
   const effects: EffectView[] = [];
-  const view: HandlerView = { handler, forwarded, effects, after, parking };
+  const view: HandlerView = { handler, effects, after, parking };
   const waits = parking === undefined ? undefined : nameOfPresence(parking);
   for (const effect of handler.body?.effects ?? []) {
     const seen = new Set<string>();

@@ -31,7 +31,7 @@ import {
 import type { TrialWorld } from "./world.ts";
 
 export interface TrialMessage {
-  /** Distinguishes activations with equal messages. A repeated forward has the same number. */
+  /** Distinguishes activations with equal messages. */
   readonly number: number;
   readonly payload: ConcreteValue;
   readonly sender: string;

@@ -1,6 +1,6 @@
 /**
- * Tests by execution what `analysis/monotonicity` proves: that a component's outputs are a function of the set of its
- * messages, whatever their order and however often a forward is repeated.
+ * Tests by execution what `analysis/monotonicity` proves: that a component's outputs do not depend on the order of its
+ * messages.
  *
  * Accepted, because every order sends one message for each id:
  *
@@ -16,7 +16,7 @@
  *
  * The proof has many side conditions, and a missing one is easily overlooked. This check has none, and shares no code
  * with the proof, so a wrong acceptance needs a fault in both. Each trial draws a few messages, executes the
- * component's effects on them in several orders with repeated forwards, and compares the outputs. The trials are seeded
+ * component's effects on them in several orders, and compares the outputs. The trials are seeded
  * and bounded by work, not by time, so the verdict is deterministic. They cannot replace the proof: they miss a
  * difference that needs many messages or particular values.
  */
@@ -33,8 +33,6 @@ import { containerOf, get, has, print, type Container, type ConcreteValue } from
 import { seededRandom, shuffled, TrialWorld, type Random } from "./world.ts";
 
 export interface DeliveryPolicy {
-  /** The handlers whose messages are at-least-once forwards. */
-  readonly forwarded: readonly string[];
   /** The entry for which each message of a handler waits. */
   readonly parks: { readonly [handler: string]: { readonly field: string; readonly key: Term } };
 }
@@ -107,9 +105,8 @@ export function findDivergence(role: Role, delivery: DeliveryPolicy): Divergence
 const positionOf = memoise(({ span }: Effect): string => `${span.file}:${String(span.start)}`);
 
 function compareOrders(trial: Trial, random: Random, inputs: readonly Input[]): Divergence | undefined {
-  const repeated = inputs.filter(({ handler }) => trial.forwarded.includes(handler.name));
   const expected = outputsOf(trial, inputs, "handled");
-  for (const order of [inputs.toReversed(), shuffled(random, [...inputs, ...repeated])]) {
+  for (const order of [inputs.toReversed(), shuffled(random, inputs)]) {
     const actual = outputsOf(trial, order, "parked");
     const divergence = findSurplus(expected, inputs, actual, order) ?? findSurplus(actual, order, expected, inputs);
     if (divergence !== undefined) return divergence;

@@ -75,7 +75,7 @@ export function findUniqueKey(
   return undefined;
 }
 
-export const viewOf = memoise((role: Exact<Role>) => viewComponent(role, [], {}));
+export const viewOf = memoise((role: Exact<Role>) => viewComponent(role, {}));
 
 type Uniqueness = Omit<UniqueKey, "write">;
 

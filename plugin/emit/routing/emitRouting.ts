@@ -274,6 +274,7 @@ function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
+    ...(shape.forward.commutes === undefined ? [] : ["commutes: true"]),
     ...(shape.forward.yields === undefined ? [] : ["yields: true"]),
     ...(above === undefined ? [] : [`above: ${printBound(shape, above, reader)}`]),
     ...(waiting.length === 0 ? [] : [`wakes: [${waiting.join(", ")}]`]),

@@ -101,7 +101,6 @@ function findFault(composition: Composition, edges: readonly ChannelEdge[], edge
   switch (channel) {
     case "once":
       return undefined;
-    case "repeatable":
     case "reliable":
       return findRelay(edges, edge);
     case "ordered":

@@ -48,7 +48,8 @@ export const forwardedReads: CompositionRule = {
   needsValidPlan: true,
   check: (composition) =>
     edgesOf(composition.components)
-      .filter(({ to, forward }) => forward.channel !== "reliable" && !to.forwards.some(({ isLogged }) => isLogged))
+      .filter(({ forward }) => forward.channel !== "reliable" || forward.commutes === true)
+      .filter(({ to }) => !to.forwards.some(({ isLogged }) => isLogged))
       .flatMap((edge) => check(composition, edge))
       .slice(0, 1),
 };

@@ -109,7 +109,7 @@ function preservesOrder(
   { from: sender, to: receiver, forward }: ChannelEdge,
 ): boolean {
   if ([sender, receiver].some(({ partitioning }) => partitioning?.replication !== undefined)) return false;
-  if (forward.channel === "repeatable" || forward.channel === "reliable") return true;
+  if (forward.channel === "reliable") return true;
   const isAcknowledged = forward.channel === "acknowledged";
   const [from, to] = [sender.partitioning, receiver.partitioning];
   if (to === undefined) return from === undefined || isAcknowledged;

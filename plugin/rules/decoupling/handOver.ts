@@ -52,8 +52,7 @@
  * Exceptions: the argument bounds what an activation of C2 accesses, and so holds for every prefix of it. A forward
  * wakes the messages for the entries that it has created, even if it then throws.
  *
- * Quiescence: each forward is applied exactly once, because a repeated one would reset an entry that C2 has changed
- * since. Every watermark is reached, so no message stays parked.
+ * Quiescence: each forward is applied exactly once. Every watermark is reached, so no message stays parked.
  *
  * Durability: as for monotonic decoupling. A volatile counter or mark may repeat a key after a crash, but the entries
  * are volatile too, and C2 rejects forwards of earlier incarnations.

@@ -17,8 +17,8 @@
  * Precondition:
  * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
  *   computed before it is forwarded.
- * - The code in C2, for forwards and direct inputs alike, is insensitive to order and repetition
- *   (`analysis/monotonicity`). Every write is a join. State appears only in monotone conditions, never in a payload, a
+ * - The code in C2, for forwards and direct inputs alike, is insensitive to order (`analysis/monotonicity`). Every write
+ *   is a join, or adds a positive integer constant. State appears only in monotone conditions, never in a payload, a
  *   destination or the key of a write. An effect that such a condition guards fires once per key and is a function of
  *   that key. Every handler that can make the condition true also tests it, or else the testing handler has no other
  *   effect and is parked until the entry exists. An effect that C2 forwards to a third component counts as its own.
@@ -37,7 +37,7 @@
  * - `@Determines` gives a function of the key only for the handlers that it names, and separate declarations may have
  *   different functions. Handlers that share one must build the key from columns of the same types;
  * - if only one activation ever forwards a key, because a counter or a mark in C1 ensures it, then everything in that
- *   forward is a function of the key. A duplicate would store the same value.
+ *   forward is a function of the key.
  *
  * Otherwise two writes to the cell would not commute, and a reader could observe them against the order of τ.
  *
@@ -57,14 +57,19 @@
  * entry and its tombstone. A handler may omit the test of an entry that it has just written only if that entry
  * determines the rule's keys. A test is repeated by a later one only if no write between them can change it, and a mark
  * is set after its test. A lattice takes no candidate from the state. Only a scalar may be replaced, because a size or
- * a member of anything else could then disappear. No key may be an object, because a repeated forward would bring
- * another one. The columns of a received object determine it only if no sender can add undeclared properties. A cell's
+ * a member of anything else could then disappear. No key may be an object, because each forward brings a
+ * copy of it. The columns of a received object determine it only if no sender can add undeclared properties. A cell's
  * mark stands for its presence only if nothing tests that it exists without it.
  *
  * A handler may return early for an element that is already in a set, if the element determines the cells that it
  * tests. The activation that added the element tested the same conditions, and so did every later write that could make
  * them true, so the skipped code would have had no effect. The early return replaces a mark only for an exact threshold
  * on the size of that set.
+ *
+ * An increment counts as a join here. It commutes with the others, and no forward is applied twice: a link resumes at
+ * the first byte that has not arrived, and a crash at either end restarts the node, which discards those in flight. So
+ * a count in C2 is that of some activations that have taken effect, like the size of a set of their identities. For the
+ * same reason, an effect that no state guards happens once in each activation, as in the original.
  *
  * τ(a) is the instant at which a ran in the component where its message entered. For a parked message, it is the
  * instant at which it was handled with its entry. `parking.ts` covers a message that runs without it.
@@ -86,9 +91,9 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Quiescence: forwards are delivered at least once, are consumed unconditionally and are idempotent. So a quiescent C2
- * has every update, and has tested each condition since it could last have become true. Every watermark is reached, so
- * no message stays parked.
+ * Quiescence: forwards are delivered exactly once, and are consumed unconditionally. So a quiescent C2 has every update,
+ * and has tested each condition since it could last have become true. Every watermark is reached, so no message stays
+ * parked.
  *
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
  * stable. A crash of either component discards the volatile state of both. A volatile tombstone therefore hides no
@@ -138,7 +143,7 @@ export const monotonic: DecouplingRule = {
     const sensitive = [...blameSeparateAssumptions(receiver, forwarded, blockers), ...parked.blockers];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
-    const divergence = findDivergence(receiver, { forwarded, parks });
+    const divergence = findDivergence(receiver, { parks });
     if (divergence !== undefined)
       return { kind: "refused", refusals: [refuseDivergence(step, split, divergence)], nearMiss: true };
     return {
@@ -148,7 +153,8 @@ export const monotonic: DecouplingRule = {
         slices: split.slices.map(({ handler, slice, name }) => ({
           handler,
           slice,
-          channel: "repeatable",
+          channel: "reliable",
+          commutes: true,
           ...wakesOf(split, name, parked.parks),
         })),
         parks: parked.parks,
@@ -191,7 +197,7 @@ function blameSeparateAssumptions(
 function prove(step: DecouplingStep, split: Split, facts: readonly string[]): Proof {
   return {
     rule: monotonic.name,
-    statement: `${names(step.owned)} ${step.owned.length === 1 ? "is" : "are"} monotone, so \`${step.component}\` tolerates reordered and duplicate forwards.`,
+    statement: `${names(step.owned)} ${step.owned.length === 1 ? "is" : "are"} monotone, so \`${step.component}\` tolerates forwards that are late or reordered.`,
     facts: [...describeSplit(step, split), ...facts.map((fact) => (fact.endsWith(".") ? fact : `${fact}.`))],
   };
 }

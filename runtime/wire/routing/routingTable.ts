@@ -66,6 +66,8 @@ export interface HandlerRoute {
   readonly channel?: InternalChannel;
   /** Marks a forward that its sender logs, and repeats after a crash. See {@link ComponentRoute.logged}. */
   readonly logged?: true;
+  /** The receiver claims to behave the same in every order of its inputs. The simulator reorders these forwards. */
+  readonly commutes?: true;
   /**
    * Computes the bound of a forward on an acknowledged channel. A forward has no effect unless its bound exceeds those
    * of all forwards applied before it, so the sender may suppress one that does not exceed the last acknowledged bound.
@@ -116,11 +118,10 @@ export interface DrawnKey {
 /**
  * The delivery guarantee for forwards.
  *
- * - `repeatable`: at least once, in any order.
  * - `ordered`: exactly once, in the order of the sending instance.
  * - `acknowledged`: ordered, and the sender holds its messages until all earlier forwards have been applied.
  */
-export type InternalChannel = "repeatable" | "ordered" | "acknowledged";
+export type InternalChannel = "ordered" | "acknowledged";
 
 /** A totally ordered value. Tuples compare lexicographically, and strings by UTF-16 code unit. */
 export type Bound = number | bigint | string | readonly Bound[];

@@ -4,8 +4,8 @@
  *
  * Component `detector` of role `Leader`.
  *
- * Monotonic decoupling: `numbers` and `reported` are monotone, so `detector` tolerates reordered and
- * duplicate forwards.
+ * Monotonic decoupling: `numbers` and `reported` are monotone, so `detector` tolerates forwards that are late
+ * or reordered.
  * - `stored` forwards `m.value` and `m.collisions` to `detector`.
  * - Only `detector` uses `numbers` and `reported`.
  * - Writes to `numbers[…][…]` and `reported[…]` only add elements.
@@ -37,5 +37,5 @@ export class LeaderDetector {
     }
   }
 }
-// riven checksum 91a4d0d3
+// riven checksum 516282f7
 //# sourceMappingURL=leader.detector.ts.map

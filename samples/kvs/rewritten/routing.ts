@@ -35,7 +35,8 @@ export const routing: RoutingTable = {
           key: (f: { m: { value: string } }) => f.m.value,
           by: "m.value",
           internal: true,
-          channel: "repeatable",
+          channel: "ordered",
+          commutes: true,
         },
       },
       timers: {},
@@ -59,4 +60,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 4fd2634a
+// riven checksum 6be9b49b

@@ -221,12 +221,12 @@ export const BOUNDARY_CASES: readonly BoundaryCase[] = [
   {
     bodies: [
       "this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1); if (this.counts.get(m.id)! >= 2) this.only.take({ id: 'x' });",
-      "this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1);",
+      "this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + m.n);",
     ],
     forwarded: [false, true],
     expected: [
       "not-monotone in h0: this.counts.get(m.id)! >= 2 / this.only.take({ id: 'x' })",
-      "counts in h1: this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + 1)",
+      "counts in h1: this.counts.set(m.id, (this.counts.get(m.id) ?? 0) + m.n)",
     ],
   },
   {

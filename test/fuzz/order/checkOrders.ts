@@ -58,7 +58,7 @@ export async function checkComponents(
     if (sent > 0) sending += 1;
     if (orders !== undefined)
       wrong.push([...describe(component), `  ${print(orders.one)}`, `  ${print(orders.other)}`].join("\n"));
-    else if (findDivergence(role, { forwarded, parks }) !== undefined)
+    else if (findDivergence(role, { parks }) !== undefined)
       wrong.push([...describe(component), "  only the compiler's trials find a difference"].join("\n"));
   }
   return { components: components.length, accepted, sending, wrong };

@@ -8,7 +8,7 @@ import { WRITES } from "./writes.ts";
 export interface GeneratedComponent {
   /** The body of each handler. */
   readonly bodies: readonly string[];
-  /** For each handler, true if its messages are at-least-once forwards. */
+  /** For each handler, true if its messages are forwards. */
   readonly forwarded: readonly boolean[];
 }
 

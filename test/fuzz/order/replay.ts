@@ -14,7 +14,7 @@ export interface Input {
   readonly from: string;
 }
 
-/** A list of inputs, and a permutation of it in which forwards may be duplicated. */
+/** A list of inputs, of which some are sent twice, and a permutation of it. */
 export interface Orders {
   readonly one: readonly Input[];
   readonly other: readonly Input[];
@@ -31,16 +31,16 @@ const message = fc.record(
   { requiredKeys: ["id", "client", "n", "ok"] },
 );
 
-export function twoOrders({ bodies, forwarded }: GeneratedComponent): fc.Arbitrary<Orders> {
+export function twoOrders({ bodies }: GeneratedComponent): fc.Arbitrary<Orders> {
   const input = fc.record({
     handler: fc.nat({ max: bodies.length - 1 }),
     m: message,
     from: fc.constantFrom("p", "q", "r"),
     again: fc.boolean(),
   });
-  return fc.array(input, { minLength: 2, maxLength: 6 }).chain((one) => {
-    const all = [...one, ...one.filter(({ handler, again }) => again && forwarded[handler] === true)];
-    return fc.shuffledSubarray(all, { minLength: all.length, maxLength: all.length }).map((other) => ({ one, other }));
+  return fc.array(input, { minLength: 2, maxLength: 6 }).chain((drawn) => {
+    const one = [...drawn, ...drawn.filter(({ again }) => again)];
+    return fc.shuffledSubarray(one, { minLength: one.length, maxLength: one.length }).map((other) => ({ one, other }));
   });
 }
 

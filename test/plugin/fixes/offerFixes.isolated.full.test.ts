@@ -65,8 +65,6 @@ describe("an offered fix is accepted and passes the verifier", () => {
     ["counter-with-two-writers", "Add `points` to `moves`"],
     ["ballot-not-forwarded", "Move only the sends of `propose`"],
     ["fanout-reads-the-term-in-a-callback", "Compute the value in a local `term` before the statement"],
-    ["downloads-counted-behind-a-channel", "Store the senders' ids in `seen` instead of a count"],
-    ["likes-as-a-sum", "Store the senders' ids in `likes` instead of a count"],
     ["quorum-answers-every-time", "Send `closed` once per `m.poll`"],
     ["bid-over-the-limit-answers-each-time", "Send `overLimit` once per `m.lot`"],
     [
@@ -106,15 +104,6 @@ describe("does not offer", () => {
       "if (names.size >= 2) this.votes.set(m.poll + '!', new Set<string>());\n    if (names.size >= 2) for",
     );
     expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Send/));
-  });
-
-  it("a set of senders if the count is sent", () => {
-    const fixture = changed(
-      "downloads-counted-behind-a-channel",
-      "popular({ file: m.file })",
-      "popular({ file: `${m.file} ${String(seen)}` })",
-    );
-    expect(titles(fixture)).not.toContainEqual(expect.stringMatching(/^Store the/));
   });
 
   it("to hoist an expression that writes", () => {

@@ -195,7 +195,7 @@ describe("applyPlans, forced", () => {
     expect(codesOf(applied)).toEqual(["RVN218"]);
     expect(componentOf(applied, "Leader", "c")).toMatchObject({
       handlers: ["voted"],
-      forwards: [{ handler: "propose", from: "main", channel: "repeatable" }],
+      forwards: [{ handler: "propose", from: "main", channel: "reliable", commutes: true }],
       proofs: [],
     });
     expect(componentOf(applied, "Leader", "main").handlers).toEqual(["propose"]);

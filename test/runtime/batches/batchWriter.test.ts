@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { CHANNELS, LENGTH_BYTES, LONGEST_REQUEST_ID } from "../../../runtime/batches/batchFormat.ts";
+import { LENGTH_BYTES, LONGEST_REQUEST_ID } from "../../../runtime/batches/batchFormat.ts";
 import { BatchWriter } from "../../../runtime/batches/batchWriter.ts";
 import { NAMED_CLIENTS, type Numbering } from "../../../runtime/batches/numbering.ts";
 import { printInstance, printLogical } from "../../../runtime/wire/address.ts";
@@ -70,7 +70,10 @@ const extensions = {
 };
 const forward = {
   destination: fc.constant(clerk),
-  stream: fc.record({ channel: fc.constantFrom(...CHANNELS), sender: fc.constant(main.number) }),
+  stream: fc.record({
+    channel: fc.constantFrom("ordered" as const, "acknowledged" as const),
+    sender: fc.constant(main.number),
+  }),
   round: optional(count),
 };
 const message = fc

@@ -120,21 +120,19 @@ test("applyFixes changes source files only, never generated ones", () => {
   expect(result.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
 });
 
-test.each(["acks-without-key", ...nightlyOnly("ballot-not-forwarded", "likes-as-a-sum", "quorum-answers-every-time")])(
-  "check --fix and build treat %s the same with CRLF and a byte order mark",
-  async (name) => {
-    const windows = (text: string): string => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
-    const sources = ["protocol.ts", "riven.plan.ts"];
-    const [plain, other] = [copyOf(name), copyOf(name)];
-    for (const file of sources) writeFileSync(join(other, file), windows(read(other, file)));
-    for (const cwd of [plain, other]) expect(await riven(["check", "--fix"], { cwd })).toMatchObject({ exitCode: 0 });
-    expect(sources.map((file) => read(plain, file))).not.toEqual(
-      sources.map((file) => read(fixtureFolder(name), file)),
-    );
-    for (const file of sources) expect(read(other, file)).toBe(windows(read(plain, file)));
-    expect(compile(other).files).toEqual(compile(plain).files);
-  },
-);
+test.each([
+  "acks-without-key",
+  ...nightlyOnly("ballot-not-forwarded", "likes-taken-back", "quorum-answers-every-time"),
+])("check --fix and build treat %s the same with CRLF and a byte order mark", async (name) => {
+  const windows = (text: string): string => `\uFEFF${text.replaceAll("\n", "\r\n")}`;
+  const sources = ["protocol.ts", "riven.plan.ts"];
+  const [plain, other] = [copyOf(name), copyOf(name)];
+  for (const file of sources) writeFileSync(join(other, file), windows(read(other, file)));
+  for (const cwd of [plain, other]) expect(await riven(["check", "--fix"], { cwd })).toMatchObject({ exitCode: 0 });
+  expect(sources.map((file) => read(plain, file))).not.toEqual(sources.map((file) => read(fixtureFolder(name), file)));
+  for (const file of sources) expect(read(other, file)).toBe(windows(read(plain, file)));
+  expect(compile(other).files).toEqual(compile(plain).files);
+});
 
 test("check --fix writes through a symbolic link, and keeps permissions", async () => {
   const cwd = copyOf("locks-release-decoupled");

@@ -74,11 +74,9 @@ const coverage: Coverage = {
   forwards: 1,
   channels: {
     once: 1,
-    repeatable: 0,
     ordered: 0,
     acknowledged: 0,
     stalled: 0,
-    repeated: 0,
     held: 0,
     parked: 0,
     predicted: 0,
@@ -144,11 +142,9 @@ test("renders the coverage of coordination between partitions", () => {
 test("renders the coverage of channels", () => {
   const channels = {
     once: 1,
-    repeatable: 2,
-    ordered: 0,
+    ordered: 2,
     acknowledged: 3,
     stalled: 4,
-    repeated: 1,
     held: 5,
     parked: 6,
     predicted: 0,
@@ -159,7 +155,7 @@ test("renders the coverage of channels", () => {
   } as const;
   expect(renderVerification({ ...complete, ...verification }, "echo", plain)).toContain(`
   1 forward between components
-  channels: 2 repeatable, 3 acknowledged; 4 stalled at a barrier, 1 redelivered
+  channels: 2 ordered, 3 acknowledged; 4 stalled at a barrier
   5 messages held until a forward was acknowledged, 6 parked
   2 runs needed a witness that reorders commutative activations
 `);

@@ -8,7 +8,7 @@ import {
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { assembly, partsWait } from "../../fixtures/verify/assembly.ts";
 import { ballots, heldBackAbove } from "../../fixtures/verify/ballots.ts";
-import { bank, relayed } from "../../fixtures/verify/bank.ts";
+import { bank, bookedInAnyOrder, relayed } from "../../fixtures/verify/bank.ts";
 import { countedInSets, petition } from "../../fixtures/verify/petition.ts";
 
 function run(
@@ -61,14 +61,13 @@ it("applies ordered forwards exactly once and in send order, despite losses", ()
   }
 });
 
-it("duplicates repeatable forwards in some runs, and never loses one", () => {
-  const times = SEEDS.flatMap((seed) =>
-    continuedAt(run(petition, countedInSets, seed, { faults: { losses: true } }), "desk", "counter").map(
-      ({ length }) => length,
-    ),
+it("reorders forwards that commute, and applies each exactly once, despite losses", () => {
+  const runs = SEEDS.map((seed) =>
+    continuedAt(run(bank, bookedInAnyOrder, seed, { faults: { losses: true } }), "counter", "ledger"),
   );
-  expect(Math.min(...times)).toBe(1);
-  expect(Math.max(...times)).toBeGreaterThan(1);
+  expect(new Set(runs.flat().map(({ length }) => length))).toEqual(new Set([1]));
+  const isReordered = (moments: readonly number[]): boolean => moments.some((at, i) => at < (moments[i - 1] ?? 0));
+  expect(runs.some((moments) => isReordered(moments.flat()))).toBe(true);
 });
 
 it("interrupts in-flight activations and restarts the whole node when either end crashes", () => {

@@ -43,7 +43,7 @@ describe("accepts a correct decoupling with state in both components", () => {
       title: "signatures counted in sets",
       system: petition,
       rewritten: petitions.countedInSets,
-      exercises: ["repeatable", "repeated"],
+      exercises: ["ordered"],
       needsWitness: true,
     },
     {
@@ -86,14 +86,13 @@ describe("accepts a correct decoupling with state in both components", () => {
       title: "deliveries that are parked until their order arrives",
       system: assembly,
       rewritten: assemblies.partsWait,
-      exercises: ["repeatable", "repeated", "parked"],
+      exercises: ["ordered", "parked"],
     },
     {
       title: "entries that are counted where they are stored",
       system: registry,
       rewritten: registries.storedOnShelves,
-      exercises: ["repeatable", "repeated"],
-      needsWitness: true,
+      exercises: ["ordered"],
     },
     {
       title: "entries that are confirmed after they are stored",
@@ -152,9 +151,10 @@ describe("catches an unsafe decoupling or a faulty channel", () => {
   }
   const wrong: readonly UnsafeCase[] = [
     {
-      title: "duplicate forwards are counted",
+      title: "a channel delivers duplicates, which are counted",
       system: petition,
-      rewritten: petitions.countedRepetitions,
+      rewritten: petitions.countedByNumber,
+      interceptor: mutants.duplicatesForwards,
       kind: "cycle",
       names: ["office counter.", "signatures[", "passed({ petition:", "which the original had not sent by then"],
     },

@@ -95,12 +95,11 @@ function renderCoverage(coverage: Coverage): readonly string[] {
 }
 
 function renderChannels({ channels, witnessRuns }: Coverage): readonly string[] {
-  const kinds = (["repeatable", "ordered", "acknowledged"] as const).filter((kind) => channels[kind] > 0);
+  const kinds = (["ordered", "acknowledged"] as const).filter((kind) => channels[kind] > 0);
   if (kinds.length === 0) return [];
-  const { held, parked, stalled, repeated } = channels;
+  const { held, parked, stalled } = channels;
   return [
-    `channels: ${kinds.map((kind) => `${channels[kind]} ${kind}`).join(", ")}; ` +
-      `${stalled} stalled at a barrier, ${repeated} redelivered`,
+    `channels: ${kinds.map((kind) => `${channels[kind]} ${kind}`).join(", ")}; ${stalled} stalled at a barrier`,
     ...(held + parked === 0
       ? []
       : [`${count(held, "message")} held until a forward was acknowledged, ${parked} parked`]),

@@ -194,13 +194,10 @@ export type ChannelCounts = Readonly<typeof NO_CHANNELS>;
 export const NO_CHANNELS = {
   /** Forwards, by the delivery guarantee of their channel. */
   once: 0,
-  repeatable: 0,
   ordered: 0,
   acknowledged: 0,
   /** Forwards that waited for the end of a barrier. */
   stalled: 0,
-  /** Forwards that were handled a second time. */
-  repeated: 0,
   /** Messages that waited until forwards were acknowledged. */
   held: 0,
   /** Messages that waited for state from another component. */

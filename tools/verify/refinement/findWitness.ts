@@ -237,14 +237,14 @@ function tooEarly(description: string): string {
 }
 
 /**
- * Returns the instances that receive `repeatable` forwards, and so claim that their input order is irrelevant. The
- * verifier does not trust the claim; it only uses it to guide the search for a witness.
+ * Returns the instances whose routes claim that their input order is irrelevant. The verifier does not trust the claim;
+ * it only uses it to guide the search for a witness.
  */
 function orderInsensitiveInstances({ table, instances }: Deployment): ReadonlySet<DeployedInstance> {
   return new Set(
     instances.filter(({ role, component }) =>
       Object.values(table.roles[role]?.handlers ?? {}).some(
-        (route) => route.component === component && route.channel === "repeatable",
+        (route) => route.component === component && route.commutes === true,
       ),
     ),
   );

@@ -4,8 +4,8 @@
  *
  * Component `collector` of role `Leader`.
  *
- * Monotonic decoupling: `stored` and `answered` are monotone, so `collector` tolerates reordered and
- * duplicate forwards.
+ * Monotonic decoupling: `stored` and `answered` are monotone, so `collector` tolerates forwards that are late
+ * or reordered.
  * - `acked` forwards `m.id` to `collector`.
  * - Only `collector` uses `stored` and `answered`.
  * - Writes to `stored[…]` delete an entry only after its last use.
@@ -42,5 +42,5 @@ export class LeaderCollector {
     this.clients.at(clientOf(m.id)).inserted({ id: m.id, sealed: seal(this.cipher, `answer ${m.id}`, m.id) });
   }
 }
-// riven checksum 532900d9
+// riven checksum 64da9284
 //# sourceMappingURL=leader.collector.ts.map

@@ -17,7 +17,7 @@ export const routing: RoutingTable = {
       handlers: {
         insert: { component: "main" },
         acked: { component: "main" },
-        updateStored: { component: "collector", internal: true, channel: "repeatable" },
+        updateStored: { component: "collector", internal: true, channel: "ordered", commutes: true },
       },
       timers: {},
     },
@@ -33,4 +33,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 852a1f1f
+// riven checksum 8b4dbc1c

@@ -1,13 +1,13 @@
 /**
- * Explains why a component cannot tolerate forwards that are reordered or duplicated.
+ * Explains why a component cannot tolerate forwards that are late or reordered.
  *
  * `{ gate: { moves: ["call"] } }` is refused (RVN220) here, because `call` could run before the forward of `block`:
  *
  *     @On() block(m: { id: string }, from: Ref<Client>) { this.seen.add(m.id); from.got({ n: ++this.count }); }
  *     @On() call(m: { id: string }, from: Ref<Client>) { if (!this.seen.has(m.id)) from.got({ n: 0 }); }
  *
- * It is accepted once `gate` has `hold: true`. Other codes of this file are RVN218, for an update such as an increment,
- * and RVN222, for an effect that a duplicate would repeat.
+ * It is accepted once `gate` has `hold: true`. Other codes of this file are RVN218, for an update such as an append,
+ * and RVN222, for an effect that every message after a threshold repeats.
  *
  * The plans of these examples declare the network unordered.
  */
@@ -126,7 +126,7 @@ export function refuseDivergence(step: DecouplingStep, split: Split, divergence:
     {
       code: "RVN220",
       summary: "the order of arrival is observable",
-      label: "this output depends on the order or repetition of messages",
+      label: "this output depends on the order of messages",
       note: `for some messages, \`${step.component}\` produces this output when it runs ${print(divergence.more)}, but not as often when it runs ${print(divergence.fewer)}.`,
       help: "test the same condition after every update, and compute the output from the key of its mark",
     },
@@ -188,11 +188,10 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
     case "counts":
       return {
         code: "RVN218",
-        summary: "an update is not idempotent",
-        label: "this increment is not idempotent",
-        otherLabel: "the count is read here",
-        note: `\`${name}\` is forwarded at least once, so a retry would count one message twice in \`${blocker.cell.field}\`.`,
-        help: "store the senders' ids in a `Set` and compare its size",
+        summary: "a sum depends on the order of its terms",
+        label: "this does not add a positive integer constant",
+        note: `if an amount is negative, a fraction or a string, the order in which forwards reach \`${component}\` decides which values \`${blocker.cell.field}\` takes.`,
+        help: "count in steps of a positive integer constant, or keep one total for each source in a `Counter`",
       };
     case "not-a-join":
       return { code: "RVN218", otherLabel: "the conflicting write", ...describeWrite(blocker, name, component) };
@@ -239,7 +238,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         summary: "an effect could be repeated",
         label: "this runs every time the condition holds",
         otherLabel: "the condition stays true",
-        note: `forwards are delivered at least once, so a duplicate or late forward would make \`${component}\` repeat this effect.`,
+        note: `every message after the threshold repeats this effect, and the order of arrival at \`${component}\` decides which messages those are.`,
         help: "run it once per key with `if (!this.done.has(key)) { this.done.add(key); ... }`",
       };
     case "not-of-key": {
@@ -302,7 +301,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         code: "RVN220",
         summary: "an effect is not deterministic",
         label: "this yields a new value each time",
-        note: `the state of \`${component}\` must be a function of the set of its messages, but \`${name}\` adds a value of its own.`,
+        note: `the state of \`${component}\` must be a function of its messages, but \`${name}\` adds a value of its own.`,
         help: "let the sender put the value in the message",
       };
     case "late-throw":
@@ -404,7 +403,7 @@ function describeWrite(
       return {
         summary: "appends do not commute",
         label: `this appends to \`${field}\` in order of arrival`,
-        note: `forwards of \`${name}\` can be reordered or duplicated, so \`${field}\` could have swapped or repeated entries.`,
+        note: `forwards of \`${name}\` can be overtaken, so the entries of \`${field}\` could change places.`,
         help: "use a `Set`, or a `Map` with a key for each entry",
       };
   }

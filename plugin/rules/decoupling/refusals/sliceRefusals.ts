@@ -353,7 +353,7 @@ function readsState({ handler, component }: Move, span: Span, read: Access | und
     notes: [
       read?.input === undefined
         ? `\`${component}\` never receives updates to ${state}, so the code from \`${handler}\` would use a stale value.`
-        : `an activation takes its inputs where it begins. \`${component}\` would get another value, and yet another if the forward were repeated.`,
+        : `an activation takes its inputs where it begins. \`${component}\` would get another value.`,
     ],
     help: `${COMPUTE_BEFORE}.`,
   };

@@ -208,11 +208,11 @@ export class HostChannels implements Channels {
   }
 
   #wake(message: Message): void {
-    // Only an entry that arrives exactly once may be deleted afterwards.
-    const isHandedOver = message.stream?.channel === "ordered";
-    if (this.#parking.size === 0 && !isHandedOver) return;
-    const wakes = this.#options.role.handlers.get(message.handler)?.wakes;
-    if (wakes === undefined) return;
+    if (!this.#mayPark) return;
+    const { wakes, channel, commutes } = this.#options.role.handlers.get(message.handler) ?? {};
+    // Where forwards commute, no awaited entry is ever deleted, so its arrival need not be remembered.
+    const isHandedOver = channel === "ordered" && commutes !== true;
+    if (wakes === undefined || (this.#parking.size === 0 && !isHandedOver)) return;
     for (const { field, key } of wakes) {
       // A test in the forwarded code may protect the key. No entry was created under a key that throws.
       const found = tryKeyOf(key, message);

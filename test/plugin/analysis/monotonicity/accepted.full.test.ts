@@ -132,13 +132,14 @@ const ACCEPTED: { readonly [name: string]: Case } = {
     direct: ["ask"],
   },
   "a direct handler without state": { body: `@On() h(${M}) { from.take(m); }`, direct: ["h"] },
-  "a direct counter": {
-    body: `private readonly acks = new Map<string, number>(); @On() h(${M}) { const n = (this.acks.get(m.id) ?? 0) + 1; this.acks.set(m.id, n); if (n === this.others.size) this.only.take({ id: m.id }); }`,
-    direct: ["h"],
+  "a send in a forward": {
+    body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); from.take({ id: m.id }); }`,
   },
-  "a direct counter in an entry": {
+  "a counter": {
+    body: `private readonly acks = new Map<string, number>(); @On() h(${M}) { const n = (this.acks.get(m.id) ?? 0) + 1; this.acks.set(m.id, n); if (n === this.others.size) this.only.take({ id: m.id }); }`,
+  },
+  "a counter in an entry": {
     body: `private readonly entries: Record<string, { acks: number }> = {}; @On() h(${M}) { const x = (this.entries[m.id] ??= { acks: 0 }); if (++x.acks === this.others.size) this.only.take({ id: m.id }); }`,
-    direct: ["h"],
   },
   "a whole message that the key determines": {
     body: `private readonly done = new Set<string>(); @On() h(m: { id: string }) { if (!this.done.has(m.id)) { this.done.add(m.id); this.only.take(m); } }`,
@@ -175,7 +176,7 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   },
 };
 
-describe("accepts code that is insensitive to order and repetition", () => {
+describe("accepts code that is insensitive to order", () => {
   test.each(Object.entries(ACCEPTED))("%s", (_, { body, top, direct }) => {
     const component = componentOf(body, top);
     expect(linesOf(component, sensitivityOf(component, direct))).toEqual([]);

@@ -127,7 +127,7 @@ it.each<[what: string, update: LatticeUpdate, written: Cell, asked: Cell, expect
   ["the object that encloses the entries", value(A), at("votes"), cell("order", "votes", ID), true],
   ["other entries", value(A), at("grid", ID), cell("entries", "votes"), false],
 ])("mayChange: %s", (_what, update, written, asked, expected) => {
-  const component = viewComponent(ROLE as Exact<Role>, [], {});
+  const component = viewComponent(ROLE as Exact<Role>, {});
   const [handler] = component.handlers;
   if (handler === undefined) throw new Error("The role has a handler.");
   const effect = { kind: "write", id: 0, span: SPAN, guard: [], reads: [], operation: "set" } as const;

@@ -68,10 +68,7 @@ describe("proof facts and parking", () => {
   });
 
   it.each([
-    [
-      "private n = 0; @On() h(m: { id: string }) { this.n += 1; }",
-      ["Writes to `n` count messages that are delivered exactly once"],
-    ],
+    ["private n = 0; @On() h(m: { id: string }) { this.n += 1; }", ["Writes to `n` only count messages"]],
     ["private n = 0; @On() h(m: { id: string }) { this.n = this.n; }", []],
     [
       'private told = false; @On() h(m: { id: string }) { if (!this.told) { this.told = true; this.only.take({ id: "x" }); } }',

@@ -65,7 +65,7 @@ describe("stale reads", () => {
     ),
     "an increment of a stale count": {
       body: `private count = 0; @On() h(${M}) { const old = this.count; this.count = old + 1; this.count = old + 2; }`,
-      expected: ["counts in h: this.count = old + 1", "counts in h: this.count = old + 2"],
+      expected: ["not-a-join in h: this.count = old + 2 / this.count = old + 1"],
     },
     "a presence test before and after a write": {
       body: `private readonly a = new Set<string>(); ${DONE} @On() h(${M}) { const had = this.a.has(m.id); this.a.add(m.id); if (this.a.has(m.id) && had && !this.done.has(m.id)) { ${ONCE} } }`,

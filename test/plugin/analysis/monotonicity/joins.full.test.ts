@@ -16,7 +16,7 @@ const STATE = `
 const PAYLOAD = `m: { id: string; n: number; ok: boolean; s: string }`;
 
 function writesOf({ role }: Component): readonly ClassifiedWrite[] {
-  return viewComponent(role, [], {}).writes.filter(({ handler }) => handler.handler.name === "h");
+  return viewComponent(role, {}).writes.filter(({ handler }) => handler.handler.name === "h");
 }
 
 const plain = (name: string): string => name.replaceAll(/payload\["(\w+)"\]/g, "m.$1").replaceAll(/this\.\w+:/g, "");
@@ -154,7 +154,7 @@ test.each(
     PAIRS.slice(i, i + 1).map(([is, one, other]) => [is, one, other, component] as const),
   ),
 )("conflict: %s, %s %s", (conflict, one, other, component) => {
-  const { role, writes } = viewComponent(component.role, [], {});
+  const { role, writes } = viewComponent(component.role, {});
   const found = findConflicts(role, writes);
   expect(found.map(({ handler }) => handler)).toEqual(conflict ? ["g"] : []);
   expect(

@@ -98,7 +98,7 @@ const components = componentsOf(
 );
 
 function storesOrderedValue({ role }: Component): boolean {
-  const [write] = viewComponent(role, [], {}).writes;
+  const [write] = viewComponent(role, {}).writes;
   const value = write?.effect.value;
   if (write === undefined || value === undefined) return false;
   const type = write.effect.cell.field === "text" ? "string" : "number";

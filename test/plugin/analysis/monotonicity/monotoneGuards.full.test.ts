@@ -173,7 +173,7 @@ describe("conditions on monotone state", () => {
       `@On() ask${i}(m: { id: string; n: number; ok: boolean; ids: readonly string[] }) { if (${condition}) this.only.take({ id: m.id }); }`,
   );
   const { role } = componentOf([STATE, ...asking].join("\n"));
-  const { handlers, monotoneState } = viewComponent(role, [], {});
+  const { handlers, monotoneState } = viewComponent(role, {});
 
   test.each(ALL)("%s", (condition) => {
     const view = handlers.find(({ handler }) => handler.name === `ask${ALL.indexOf(condition)}`);

@@ -1,4 +1,4 @@
-/** Runs accepted components to confirm that order and repetition do not affect them. */
+/** Runs accepted components to confirm that order does not affect them. */
 import * as fc from "fast-check";
 import { inferOrderSensitivity } from "../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
@@ -21,15 +21,14 @@ const input = (program: Program): fc.Arbitrary<Input> =>
     from: fc.constantFrom("p", "q", "r"),
   });
 
-/** Generates inputs, and a permutation of them with some forwards duplicated. */
+/** Generates inputs, of which some are sent twice, and a permutation of them. */
 const runs = (program: Program): fc.Arbitrary<readonly [readonly Input[], readonly Input[]]> =>
   fc.array(input(program), { minLength: 2, maxLength: 7 }).chain((inputs) => {
-    const again = inputs.filter((one) => program.forwarded[one.handler] === true);
     return fc
-      .subarray(again)
+      .subarray(inputs)
       .chain((repeated) =>
         fc.tuple(
-          fc.constant(inputs),
+          fc.constant([...inputs, ...repeated]),
           fc.shuffledSubarray([...inputs, ...repeated], { minLength: inputs.length + repeated.length }),
         ),
       );
@@ -42,7 +41,7 @@ function keyOf(term: Term): (one: Input) => unknown {
 }
 
 describe("inferOrderSensitivity", () => {
-  it("accepts only components whose output is independent of order and repetition", async () => {
+  it("accepts only components whose output is independent of order", async () => {
     let accepted = 0;
     let seen = 0;
     await fc.assert(

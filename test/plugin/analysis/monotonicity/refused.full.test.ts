@@ -49,14 +49,14 @@ const REFUSED: { readonly [name: string]: Case } = {
     expected: ["not-a-join in h: this.votes.set(m.id, new Set())"],
   },
   // counts
-  "a counter": { body: `private n = 0; @On() h(${M}) { this.n += 1; }`, expected: ["counts in h: this.n += 1"] },
-  "a counter by ++": {
-    body: `private readonly entries: Record<string, { acks: number }> = {}; @On() h(${M}) { const x = (this.entries[m.id] ??= { acks: 0 }); x.acks++; }`,
-    expected: ["counts in h: x.acks++"],
+  "a decrement": { body: `private n = 0; @On() h(${M}) { this.n -= 1; }`, expected: ["counts in h: this.n -= 1"] },
+  "a decrement by --": {
+    body: `private readonly entries: Record<string, { acks: number }> = {}; @On() h(${M}) { const x = (this.entries[m.id] ??= { acks: 0 }); x.acks--; }`,
+    expected: ["counts in h: x.acks--"],
   },
-  "a counter in a map": {
-    body: `private readonly n = new Map<string, number>(); @On() h(${M}) { this.n.set(m.id, (this.n.get(m.id) ?? 0) + 1); }`,
-    expected: ["counts in h: this.n.set(m.id, (this.n.get(m.id) ?? 0) + 1)"],
+  "a sum of fractions in a map": {
+    body: `private readonly n = new Map<string, number>(); @On() h(${M}) { this.n.set(m.id, (this.n.get(m.id) ?? 0) + 0.1); }`,
+    expected: ["counts in h: this.n.set(m.id, (this.n.get(m.id) ?? 0) + 0.1)"],
   },
   // deletes
   "a deletion": {
@@ -142,10 +142,6 @@ const REFUSED: { readonly [name: string]: Case } = {
   "a threshold without a mark": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (v.size >= 2) this.only.take({ id: m.id }); }`,
     expected: ["not-once in h: this.only.take({ id: m.id }) / v.size >= 2"],
-  },
-  "a send in a forward": {
-    body: `private readonly s = new Set<string>(); @On() h(${M}) { this.s.add(m.id); from.take({ id: m.id }); }`,
-    expected: ["not-once in h: from.take({ id: m.id }) / h"],
   },
   "a repeated broadcast": {
     body: `${VOTES} @On() h(${M}) { ${VOTE} if (this.others.ids.every((id) => v.has(id))) this.only.take({ id: m.id }); }`,
@@ -349,11 +345,11 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private readonly log = new Map<number, string>(); private next = 0; @On() h(m: { slot: number }) { this.log.set(m.slot, String(m.slot)); while (this.log.has(this.next)) { this.only.take({ id: String(this.next) }); this.next += 1; } }`,
     expected: [
       "state-in-output in h: this.only.take({ id: String(this.next) }) / this.next",
-      "counts in h: this.next += 1",
+      "not-monotone in h: this.log.has(this.next) / this.next += 1",
     ],
   },
 };
 
-describe("refuses code that depends on order or repetition", () => {
+describe("refuses code that depends on order", () => {
   testEach(REFUSED);
 });

@@ -16,11 +16,7 @@ const seen = (field: string, aspect: Aspect, after: number): Access => ({
 
 function afterIn(reads: readonly Access[], asked: Cell): number {
   const meaning = { truth: () => undefined, equality: () => undefined, mayHoldNothing: () => false };
-  return viewHandler(handler("h", { reads }) as Exact<Handler>, {
-    meaning,
-    forwarded: false,
-    parking: undefined,
-  }).after(asked);
+  return viewHandler(handler("h", { reads }) as Exact<Handler>, { meaning, parking: undefined }).after(asked);
 }
 
 test.each<[string, readonly Access[], Cell, number]>([

@@ -2,23 +2,26 @@ import { findDivergence } from "../../../../plugin/analysis/reordering/findDiver
 import { componentsOf } from "../monotonicity/support/component.ts";
 
 const FIELDS = `private a = new Set<string>(); private b = new Set<string>(); private done = new Set<string>();
-  private owners = new Map<string, string>(); private votes = new Map<string, Set<string>>();`;
+  private owners = new Map<string, string>(); private votes = new Map<string, Set<string>>(); private count = 0;`;
 const HEAD = "(m: { id: string; other: string; kind: string }, from: Ref<Other>)";
 const once = (test: string, id = "m.id", key = "m.id"): string =>
   `if (${test} && !this.done.has(${key})) { this.done.add(${key}); this.only.take({ id: ${id} }); }`;
 const BOTH = once("this.a.has(m.id) && this.b.has(m.id)");
 const VOTE = "const v = this.votes.get(m.id) ?? new Set<string>(); v.add(from.id); this.votes.set(m.id, v);";
 
-/** The bodies of forwarded handlers that tolerate any order, and a near twin that does not. */
+/** The bodies of handlers that tolerate any order, and a near twin that does not. */
 const TWINS: { readonly [name: string]: readonly [readonly string[], readonly string[]] } = {
-  "a repeated forward": [[once("true")], ["this.only.take({ id: m.id });"]],
+  "a count in an output": [
+    ["if (++this.count === 2) this.only.take({ id: 'x' });"],
+    ["this.only.take({ id: m.id + String(++this.count) });"],
+  ],
   "a lost wake-up": [
     [`this.a.add(m.id); ${BOTH}`, `this.b.add(m.id); ${BOTH}`],
     [`this.a.add(m.id); ${BOTH}`, "this.b.add(m.id);"],
   ],
   "a test before the write": [
-    [`this.a.add(m.id); const had = this.a.has(m.id); ${once("had")}`],
-    [`const had = this.a.has(m.id); this.a.add(m.id); ${once("had")}`],
+    [`this.a.add(m.id); const had = this.a.size; ${once("had >= 2", '"x"', '"x"')}`],
+    [`const had = this.a.size; this.a.add(m.id); ${once("had >= 2", '"x"', '"x"')}`],
   ],
   "a large threshold on a set that is written back": [
     [`${VOTE} ${once("v.size >= 100")}`],
@@ -61,7 +64,7 @@ const roles = componentsOf([
 function kindOf(i: number, delivery: Partial<Parameters<typeof findDivergence>[1]> = {}): string | undefined {
   const role = roles.at(i);
   if (role === undefined) throw new Error("No such role.");
-  return findDivergence(role, { forwarded: ["h0", "h1"], parks: {}, ...delivery })?.kind;
+  return findDivergence(role, { parks: {}, ...delivery })?.kind;
 }
 
 test.each(Object.keys(TWINS).map((name, i) => [name, i] as const))("finds %s, but not in its safe twin", (_, i) => {
@@ -72,13 +75,10 @@ describe("a parked message", () => {
   const parks = { h1: { field: "a", key: { kind: "payload", path: ["id"] } } } as const;
 
   it("waits for its entry", () => {
-    expect([kindOf(-2, { forwarded: ["h0"] }), kindOf(-2, { forwarded: ["h0"], parks })]).toEqual([
-      "outputs",
-      undefined,
-    ]);
+    expect([kindOf(-2), kindOf(-2, { parks })]).toEqual(["outputs", undefined]);
   });
 
   it("must have no output without its entry", () => {
-    expect(kindOf(-1, { forwarded: ["h0"], parks })).toBe("outputs");
+    expect(kindOf(-1, { parks })).toBe("outputs");
   });
 });

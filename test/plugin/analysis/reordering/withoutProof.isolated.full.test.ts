@@ -11,16 +11,13 @@ test.each([
   "first-of-a-row-is-always-kept",
   "job-goes-to-the-first-ready-worker",
   "list-replaced-by-a-shorter-setting",
-  "lists-in-a-set-of-unknown-values",
   "mark-set-before-its-test",
   "marks-with-two-prefixes",
   "no-objection-so-far",
   "own-vote-preset-and-an-exact-quorum",
   "parts-of-a-record-counted",
   "preset-false-entry-exists-or-is-set",
-  "preset-false-entry-is-never-marked",
   "property-exists-or-is-set-for-a-share-of-five",
-  "register-counts-forwards",
   "row-made-with-a-member-counts-exactly",
   "snapshot-counted-for-a-share-of-five",
   "stored-value-may-be-undefined",
@@ -31,6 +28,6 @@ test.each([
 ])("%s is refused although the proof accepts everything", (name) => {
   const { errors } = checkFixture(readFixture(name));
   expect(errors.map(({ code, label }) => `${code} ${label ?? ""}`)).toEqual([
-    "RVN220 this output depends on the order or repetition of messages",
+    "RVN220 this output depends on the order of messages",
   ]);
 });

@@ -90,10 +90,10 @@ test.each<[description: string, replying: string, ...links: readonly Link[]]>([
 });
 
 test.each<[description: string, ...links: readonly Link[]]>([
-  ["two kinds of channel into one component", ACKNOWLEDGED, ["second", "repeatable", "receiver"]],
+  ["two kinds of channel into one component", ACKNOWLEDGED, ["second", "reliable", "receiver"]],
   ["two ordered senders", ORDERED, ["second", "ordered", "receiver"]],
   ["a follower that forwards state", ORDERED, ["receiver", "acknowledged", "second"]],
-  ["a collector that forwards state", ["sender", "repeatable", "receiver"], ["receiver", "acknowledged", "second"]],
+  ["a collector that forwards state", ["sender", "reliable", "receiver"], ["receiver", "acknowledged", "second"]],
   ["a component that waits for two others", ACKNOWLEDGED, ["sender", "acknowledged", "second"]],
   ["a ring", ACKNOWLEDGED, ["receiver", "acknowledged", "second"], ["second", "acknowledged", "sender"]],
 ])("refuses %s, even without outputs", (_, ...links) => {

@@ -50,5 +50,5 @@ it("accepts two monotone siblings", () => {
   const siblings = `ramp: { moves: ["permits", "board"] }, galley: { moves: ["meals", "dine"] }`;
   const applied = applySource(ferry, `plan(Ferry, { ${siblings} })`);
   expect(codesOf(applied)).toEqual([]);
-  expect(componentOf(applied, "Ferry", "galley").forwards).toMatchObject([{ channel: "repeatable" }]);
+  expect(componentOf(applied, "Ferry", "galley").forwards).toMatchObject([{ channel: "reliable", commutes: true }]);
 });

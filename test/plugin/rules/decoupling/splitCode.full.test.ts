@@ -75,7 +75,7 @@ describe("monotonic decoupling", () => {
     const applied = split(station(TALLY, TALLY), tally("votes", "done"));
     const { rules, forwards } = accepted(applied, "Station", "tally");
     expect(rules).toEqual(["monotonic decoupling"]);
-    expect(forwards).toMatchObject([{ handler: "voted", from: "main", channel: "repeatable" }]);
+    expect(forwards).toMatchObject([{ handler: "voted", from: "main", channel: "reliable", commutes: true }]);
   });
 
   it("accepts a helper that both components use", () => {
@@ -101,14 +101,16 @@ describe("monotonic decoupling", () => {
 }`;
     const applied = split(hall, `plan(Hall, { ramp: { moves: ["permits", "board"] } })`);
     const waiting = { field: "permits", key: [{ kind: "column", path: ["id"] }] };
-    expect(accepted(applied, "Hall", "ramp").forwards).toMatchObject([{ channel: "repeatable", wakes: [waiting] }]);
+    expect(accepted(applied, "Hall", "ramp").forwards).toMatchObject([
+      { channel: "reliable", commutes: true, wakes: [waiting] },
+    ]);
     expect(componentOf(applied, "Hall", "ramp").parks).toEqual({ board: waiting });
   });
 
   const count = `const n = (this.counts.get(m.id) ?? 0) + 1; this.counts.set(m.id, n); if (n === 3) this.clients.done({ id: m.id });`;
   const untested = `const voters = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, voters); voters.add(m.voter);`;
   it.each([
-    ["RVN218", "a count", count, count, ["counts"]],
+    ["RVN218", "a count that also falls", count, count.replace("+ 1", "- 1"), ["counts"]],
     [
       "RVN222",
       "no done marker",
@@ -380,7 +382,7 @@ describe("inseparable fields and handlers", () => {
   private fouls = 0;
   private readonly points = new Map<string, number>();
   @On() goal(m: { id: string }): void { this.goals += 1; this.points.set(m.id, (this.points.get(m.id) ?? 0) + 1); }
-  @On() foul(m: { id: string }): void { this.fouls += 1; this.points.set(m.id, (this.points.get(m.id) ?? 0) * 2); }
+  @On() foul(m: { id: string }): void { this.fouls += 1; this.points.set(m.id, (this.points.get(m.id) ?? 0) - 1); }
   @On() ask(m: { id: string }, from: Ref<Client>): void { if ((this.points.get(m.id) ?? 0) > 2) from.done({ id: m.id }); }
   @On() count(m: { id: string }, from: Ref<Client>): void { if (this.goals > 2) from.ok({ id: m.id }); }
   @On() tell(m: { id: string }, from: Ref<Client>): void { if (this.fouls > 2) from.ok({ id: m.id }); }

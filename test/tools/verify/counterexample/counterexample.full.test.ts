@@ -32,7 +32,7 @@ function shrink(systems: Systems, budget = 1000): ReturnType<typeof shrinkViolat
 /** The maximum number of steps after shrinking. Each diagram fits on one screen. */
 const SHRUNK = [
   ["acks-without-key", 4],
-  ["likes-as-a-sum", 8],
+  ["likes-taken-back", 12],
   ["bid-over-the-limit-answers-each-time", 12],
   ["arrivals-stored-in-three-cellars", 14],
 ] as const;

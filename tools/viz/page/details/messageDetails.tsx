@@ -61,7 +61,7 @@ export function MessageDetails({ message }: { readonly message: Message }): JSX.
 
 const GUARANTEES: { readonly [channel: string]: string } = {
   once: "At most once, in any order.",
-  repeatable: "At least once while both ends are up, in any order. Its effects may be repeated.",
+  reliable: "Exactly once. The receiver does not rely on the order.",
   ordered: "Exactly once, in send order.",
   acknowledged: "Exactly once and in order. The sender holds its other output until the message has been applied.",
   "to all partitions": "To every partition. The partitions wait at a barrier until all have received it.",

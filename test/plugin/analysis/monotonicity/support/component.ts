@@ -45,7 +45,7 @@ ${body}
 }
 
 /**
- * Analyses a component in which every handler not named in `direct` receives at-least-once forwards.
+ * Analyses a component in which every handler not named in `direct` receives forwards.
  *
  * @throws Error if the analysis accepts the component, but execution finds a difference between two orders.
  */
@@ -53,7 +53,7 @@ export function sensitivityOf({ role }: Component, direct: readonly string[] = [
   const forwarded = role.handlers.map(({ name }) => name).filter((name) => !direct.includes(name));
   const sensitivity = inferOrderSensitivity(role, { forwarded });
   const { blockers, parks } = sensitivity;
-  const divergence = blockers.length === 0 ? findDivergence(role, { forwarded, parks }) : undefined;
+  const divergence = blockers.length === 0 ? findDivergence(role, { parks }) : undefined;
   if (divergence !== undefined) throw new Error(`The proof and the trials disagree: ${JSON.stringify(divergence)}`);
   return sensitivity;
 }

@@ -4,7 +4,7 @@ import * as fc from "fast-check";
 export interface Program {
   /** The body of each handler, which is also valid JavaScript. */
   readonly handlers: readonly string[];
-  /** For each handler, true if its messages are at-least-once forwards. */
+  /** For each handler, true if its messages are forwards. */
   readonly forwarded: readonly boolean[];
 }
 

@@ -1,4 +1,4 @@
-/** Runs handler bodies as plain code, to observe the effects of order and repetition. */
+/** Runs handler bodies as plain code, to observe the effects of order. */
 import { FIELDS, type Program } from "./programs.ts";
 
 export interface Input {

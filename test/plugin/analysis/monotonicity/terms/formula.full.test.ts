@@ -143,7 +143,7 @@ const asking = CONDITIONS.map(
   ([condition], i) =>
     `@On() ask${String(i)}(m: { id: string; ids: readonly string[]; n: number; ok: boolean; some: { a?: string } }) { if (${condition}) this.only.take({ id: "x" }); }`,
 );
-const { handlers } = viewComponent(componentOf([STATE, ...asking].join("\n")).role, [], {});
+const { handlers } = viewComponent(componentOf([STATE, ...asking].join("\n")).role, {});
 
 /** Returns the normal form of the guard in `if (CONDITION) …`. */
 test.each(CONDITIONS)("%s", (condition, ...tests) => {

@@ -9,7 +9,7 @@ import type { Message } from "../../../../../runtime/wire/message.ts";
 import { messageTo } from "../../../../support/messages.ts";
 import { instance, role, SENDER } from "./siblings.ts";
 
-const CHANNELS = ["repeatable", "ordered", "acknowledged"] as const;
+const CHANNELS = ["ordered", "acknowledged"] as const;
 const RECEIVERS = [1, 2];
 
 /** `to` is the number of an instance. A message without a channel is for a client. */

@@ -44,9 +44,9 @@ it("withholds acknowledgements while the instance is full, except those of round
 
 it("returns a watermark within the stream that it was requested for", () => {
   const [downstream, upstream] = [new ChannelReports(role, receiver), new ChannelReports(role, SENDER)];
-  downstream.requestWatermark({ sibling: SENDER, channel: "repeatable", count: 7 });
+  downstream.requestWatermark({ sibling: SENDER, channel: "ordered", count: 7 });
   for (const request of downstream.take()) upstream.passWatermark(upstream.read(request) as ChannelReport);
   expect(upstream.take().map((answer) => [answer.destination, answer.stream, downstream.read(answer)])).toEqual([
-    [receiver, { channel: "repeatable", sender: 0 }, { sibling: SENDER, channel: "repeatable", count: 7 }],
+    [receiver, { channel: "ordered", sender: 0 }, { sibling: SENDER, channel: "ordered", count: 7 }],
   ]);
 });

@@ -193,7 +193,7 @@ describe("an ordered channel", () => {
 
 describe("a message that needs an entry", () => {
   it("is parked until a forward creates the entry", () => {
-    const { main, shelf } = createHub("repeatable");
+    const { main, shelf } = createHub("ordered");
     shelf.ask("fetch", { id: "a" });
     shelf.ask("fetch", { id: "b" });
     shelf.ask("fetch", { id: "a" });
@@ -207,7 +207,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("wakes when the forward creates the entry and then throws", () => {
-    const { main, shelf } = createHub("repeatable");
+    const { main, shelf } = createHub("ordered");
     shelf.ask("fetch", { id: "evil" });
     main.ask("put", { id: "evil", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
@@ -215,7 +215,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("stays parked when the forward does not create the entry", () => {
-    const { main, shelf } = createHub("repeatable");
+    const { main, shelf } = createHub("ordered");
     shelf.ask("fetch", { id: "late" });
     const rounds = [1, 2].map((n) => {
       main.ask("put", { id: "late", n });
@@ -226,7 +226,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("is never dropped, and shares one request for a watermark with all others", () => {
-    const { main, shelf, acknowledge } = createHub("repeatable");
+    const { main, shelf, acknowledge } = createHub("ordered");
     for (let n = 0; n < 70_000; n++) shelf.ask("fetch", { id: String(n) });
     expect(shelf.channels.backlog).toBeGreaterThan(70_000);
     expect(shelf.reports).toHaveLength(1);
@@ -240,8 +240,8 @@ describe("a message that needs an entry", () => {
     expect(shelf.channels.backlog).toBe(0);
   });
 
-  it.each(["repeatable", "ordered"] as const)("waits for a slow %s forward, but for no later one", (channel) => {
-    const { main, shelf, acknowledge } = createHub(channel);
+  it("waits for a slow forward, but for no later one", () => {
+    const { main, shelf, acknowledge } = createHub("ordered");
     for (const id of ["slow", "b"]) main.ask("put", { id, n: 1 });
     shelf.receive(...["slow", "later"].map((id) => shelf.messageOf("fetch", { id })));
     acknowledge();
@@ -266,7 +266,7 @@ describe("a message that needs an entry", () => {
   });
 
   it("fails instead of parking when it is malformed", () => {
-    const { shelf } = createHub("repeatable");
+    const { shelf } = createHub("ordered");
     shelf.receive(shelf.messageOf("fetch", null).with({ payload: Uint8Array.of(0xff) }));
     expect([shelf.host.counters.failures, shelf.host.counters.parked]).toEqual([1, 0]);
   });
@@ -298,6 +298,7 @@ describe("a routing table", () => {
 
   it.each<[string, Partial<HandlerRoute>, RegExp]>([
     ["put", { channel: "ordered" }, /Hub\.put has a channel, and is not internal/],
+    ["store", { channel: "lossy" as never }, /Hub\.store has the unknown channel lossy\. Build it again/],
     ["put", { wakes: [] }, /Hub\.put wakes messages, and is not internal/],
     ["lift", { channel: "ordered" }, /Hub\.lift has a bound, and its channel is not acknowledged/],
     [

@@ -116,11 +116,9 @@ function buildGraph(list: readonly Sketch[]): Scene {
     forwards: 0,
     channels: {
       once: 0,
-      repeatable: 0,
       ordered: 0,
       acknowledged: 0,
       stalled: 0,
-      repeated: 0,
       held: 0,
       parked: 0,
       predicted: 0,

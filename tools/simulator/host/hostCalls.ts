@@ -221,7 +221,8 @@ const NEST_LOGGER = /@nestjs[\\/]common[\\/]services[\\/]logger\.service\.js$/;
 /** The `Logger` of NestJS is a sink, but the runtime can wrap it only after the constructor, which may already log. */
 function muteNestLoggers(): Trap[] {
   const { cache } = createRequire(import.meta.url);
-  return Object.keys(cache)
+  // In Jest the cache is a proxy, on which `Object.keys` would call a trap for each of thousands of modules.
+  return Object.getOwnPropertyNames(cache)
     .filter((file) => NEST_LOGGER.test(file))
     .flatMap(
       (file) => (cache[file]?.exports as { Logger?: { prototype: object } } | undefined)?.Logger?.prototype ?? [],

@@ -211,8 +211,8 @@ async function ledgerWorker(client: Client<ledger.Client>, session: Session): Pr
 
 /** Each `append` credits every account once. It never pauses, so that most crashes leave forwards pending. */
 async function creditsWorker(client: Client<credits.Client>, session: Session): Promise<void> {
-  const visit = async (deadline: number): Promise<true> => {
-    const replica = client.at(credits.Replica, "replica", { deadline });
+  const visit = async (id: string, deadline: number): Promise<true> => {
+    const replica = client.at(credits.Replica, id, { deadline });
     await replica.append({ accounts: ACCOUNTS });
     const before = await replica.commit();
     const balances = await Promise.all(ACCOUNTS.map((account) => replica.balance({ account })));
@@ -222,7 +222,8 @@ async function creditsWorker(client: Client<credits.Client>, session: Session): 
     return true;
   };
   while (!session.isOver) {
-    if (await session.attempt(({ deadline }) => visit(deadline))) session.completed++;
+    const visits = client.nodes(credits.Replica).map((id) => session.attempt(({ deadline }) => visit(id, deadline)));
+    if ((await Promise.all(visits)).every(Boolean)) session.completed++;
     else await elapse(PAUSE_MILLISECONDS);
   }
 }

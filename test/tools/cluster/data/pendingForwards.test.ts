@@ -43,7 +43,7 @@ async function withReplica<T>(
 }
 
 function replicaOf(running: Awaited<ReturnType<typeof start>>) {
-  return running.connect(Client).at(Replica, "replica");
+  return running.connect(Client).at(Replica, "replica-1");
 }
 
 function balancesIn(data: string, run: Run = {}): Promise<readonly number[]> {
@@ -74,7 +74,7 @@ async function crashedDirectory(): Promise<string> {
 }
 
 function logOf(data: string, component: string, partition = 0): string {
-  return instanceDirectory(data, { role: "Replica", id: "replica", component, partition });
+  return instanceDirectory(data, { role: "Replica", id: "replica-1", component, partition });
 }
 
 function retainedBlocks(data: string): number {

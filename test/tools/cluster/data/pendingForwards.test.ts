@@ -128,6 +128,16 @@ it("refuses a version or a conversion that cannot apply them, until the previous
   expect(await balancesIn(data)).toEqual(THRICE);
 });
 
+it("converts the directory for the original, and back", async () => {
+  const data = await crashedDirectory();
+  await balancesIn(data);
+  const convert = { migration: undefined };
+  await fitData(deploy({ ...system, schema: built.schema }, {}), data, { convert });
+  expect(readPartitionState(logOf(data, "main"))?.fields.has("balances")).toBe(true);
+  await migrate(data, {}, { convert });
+  expect(await balancesIn(data)).toEqual(THRICE);
+});
+
 it.each([
   ["executor", 1, [2, 3]],
   ["main", 0, [1, 3]],

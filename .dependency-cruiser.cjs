@@ -269,7 +269,7 @@ module.exports = {
   options: {
     doNotFollow: { path: "node_modules" },
     exclude: {
-      path: "^(test/fixtures|test/mutation/stryker|test/package/toolchains|bench/latency/exchange|bench/public/subjects|plugin/editor/vscode)/",
+      path: "^(test/[.]tmp|test/fixtures|test/mutation/stryker|test/package/toolchains|bench/latency/exchange|bench/public/subjects|plugin/editor/vscode)/",
     },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },

@@ -10,6 +10,12 @@ export type PureFunction = (...operands: never) => unknown;
 /** Returns the result of a pure call, which `compute` makes. */
 export type CallPure = (declared: PureFunction, operands: readonly unknown[], compute: () => unknown) => unknown;
 
+/** A `@Stage()` method as it is written. */
+export type StageBody = (this: object, ...values: unknown[]) => void;
+
+/** Runs one call of the stage `name`. */
+export type StageRunner = (name: string, body: StageBody, receiver: object, values: readonly unknown[]) => void;
+
 /** Identifies a declaration in terms that survive compilation, which moves files and may join them. */
 export interface BoundDeclaration {
   /** The name of its file, without the extension. */
@@ -43,6 +49,8 @@ export interface Ambient {
   mutesSinks?: boolean | undefined;
   /** The sinks that have been created, each with the module that has called `sink`. */
   sinks?: { readonly module: string | undefined; readonly sink: WeakRef<object> }[];
+  /** For each object that a host has constructed, the function that runs its stages. */
+  stageRunners?: WeakMap<object, StageRunner>;
   /** True once a loader has bound a module. */
   isLoaded?: true;
   /** The modules that a loader has bound. */

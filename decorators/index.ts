@@ -8,6 +8,7 @@
  */
 export { Role, On, Ask, Every, After, OnStart, OnRecover, Durable, Fifo, Determines } from "./markers.ts";
 export type { AskOptions, DurableOptions, RoleOptions } from "./markerTypes.ts";
+export { Stage } from "./stage.ts";
 export { Service, type ServiceOptions } from "./service.ts";
 export type { OnOptions } from "./markerTypes.ts";
 export { Invariant } from "./invariant.ts";

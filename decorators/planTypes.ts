@@ -70,7 +70,7 @@ export type Predictors<R = object> = {
  */
 export interface ComponentStep<R = object, A extends readonly unknown[] = never[]> {
   /**
-   * The code to move into this component: handlers (`"voted"`), fields (`"votes"`) or single sends
+   * The code to move into this component: stages (`"apply"`), handlers (`"voted"`), fields (`"votes"`) or single sends
    * (`"propose -> Participant.vote"`). The suffix `#2` selects the handler's second send of that message.
    *
    * Without this and `ahead`, the step describes the code that remains at the role's address.

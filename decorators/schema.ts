@@ -156,6 +156,8 @@ export interface RoleSchema {
   readonly needsDefaults?: true;
   /** The message handlers. */
   readonly handlers: { readonly [handler: string]: HandlerSchema };
+  /** The parameters of each `@Stage()` method. */
+  readonly stages?: { readonly [stage: string]: readonly NamedSchema[] };
 }
 
 /** The types at a protocol's boundaries: messages, durable fields and constructor parameters. */

@@ -67,7 +67,7 @@ function runChecks(open: OpenProject, { protocol, language, requested, applied }
     ...warnOfLostTimers(protocol),
     ...warnOfSplitWrites(protocol),
     ...warnOfUnreachableRecovery(protocol),
-    ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, rolesOnlyComputingAhead(open)),
+    ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, rolesThatMayBeOpaque(open)),
     ...hintAtClockSkew(protocol, rewrite),
     ...hintAtLoggedState(protocol, rewrite),
     ...requested.diagnostics,
@@ -103,8 +103,10 @@ export function checkRewrite(
   return refusals.length > 0 ? refusals : refuseReordering(protocol, plans, rewrite);
 }
 
-function rolesOnlyComputingAhead(open: OpenProject): readonly string[] {
-  return analysedRoles(open).flatMap((role) => (requestedChange(open, role) === "ahead" ? role.name : []));
+function rolesThatMayBeOpaque(open: OpenProject): readonly string[] {
+  return analysedRoles(open).flatMap((role) =>
+    ["ahead", "stages"].includes(requestedChange(open, role)) ? role.name : [],
+  );
 }
 
 /** Tests whether a diagnostic concerns a component whose request could not be read completely. */

@@ -147,6 +147,7 @@ export function prepare(
   const definitions = known();
   const { heap } = world;
   const instance: Instance = { key, root: undefined, state: new Set(), moduleObjects: new Map() };
+  if (role.stages !== undefined) instance.stages = typeStages(role.stages, key, known);
   const escapedBefore = new Set([...heap.all()].filter(({ escape }) => escape !== undefined));
   const parameters = omitting(role.omitted, role.parameters, definitions);
   const fields = role.fields.map(({ name }) => name);
@@ -250,6 +251,27 @@ export function prepare(
       converge(hypotheses, () => runRound(schedule)),
     );
   return { analyse, instance };
+}
+
+function typeStages(
+  stages: NonNullable<RoleDeclaration["stages"]>,
+  key: string,
+  known: () => Definitions,
+): NonNullable<Instance["stages"]> {
+  const typed = [...stages].map(([name, stage]) => {
+    const payload = ({ heap, span }: Activation): Type =>
+      declaredType(stage.input, {
+        heap,
+        definitions: known(),
+        key: `${key} ${name} payload`,
+        origin: "message",
+        open: true,
+        mayHoldInvalidDates: true,
+        span,
+      });
+    return [name, { ...stage, payload }] as const;
+  });
+  return new Map(typed);
 }
 
 /** Returns a function that runs all handlers under the current hypotheses. */
@@ -559,6 +581,8 @@ function activate(
   const method = timer ? run.undefined : load(run, self, run.constant(handler.variant?.message ?? handler.name));
   run.isInitialTimer = timer !== undefined;
   run.variant = handler.variant;
+  run.component = handler.component;
+  run.entersStage = instance.stages?.has(handler.name) === true;
   run.instruction = handler;
   run.storesFunctions = true;
   run.traces = traces;

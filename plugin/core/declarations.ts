@@ -20,11 +20,11 @@ import type { HandlerEdit, Recording } from "./incremental/recording.ts";
 import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { IrFunction, Slot } from "./ir/ir.ts";
-import type { Isolation, ProgramContext } from "./memory/activation.ts";
+import type { Isolation, ProgramContext, StageDeclaration } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { ComparedCopy, IdentityTest, HeldClass } from "./interpreter/instances.ts";
 
-export type { Analysed, FrozenConstant, HandlerEdit, Loading, Precision, Recording, TopLevel };
+export type { Analysed, FrozenConstant, HandlerEdit, Loading, Precision, Recording, StageDeclaration, TopLevel };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -58,6 +58,8 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly beforeHandler?: ((name: string) => void) | undefined;
   readonly fields: readonly FieldDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
+  /** By name. @defaultValue none */
+  readonly stages?: ReadonlyMap<string, StageDeclaration>;
   /** Set for a generated component: the names of its handlers. It runs no other timer of the constructor. */
   readonly runs?: readonly string[];
   readonly omitted?: Omitted | undefined;
@@ -114,6 +116,8 @@ export interface HandlerDeclaration extends ActivationInput {
   readonly moved?: readonly string[];
   /** Set if the handler is no method, but a timer of the constructor. */
   readonly timer?: TimerHandler;
+  /** The component with stages to which the plan moves the handler. */
+  readonly component?: string;
 }
 
 /** The input that starts an activation. */

@@ -115,6 +115,8 @@ function printSignature({ name, trigger, payload, from }: Handler): string {
       return `on start ${name}()`;
     case "recover":
       return `on recovery ${name}()`;
+    case "stage":
+      return `stage ${name}(${payload?.parameters?.join(", ") ?? ""})`;
   }
 }
 

@@ -107,6 +107,12 @@ const entries = {
     label: "a message cannot supply this",
     help: "take one required payload object and then the sender, or take no sender and list the `parameters` in the decorator.",
   },
+  RVN113: {
+    name: "invalid-stage",
+    severity: "error",
+    label: "not allowed in a stage",
+    help: "declare the stage as a method of the role that takes plain data and returns nothing.",
+  },
   RVN120: {
     name: "decorator-misused",
     severity: "error",
@@ -465,6 +471,12 @@ const entries = {
     severity: "error",
     label: "this handler must run first",
     help: "write one such handler for each component.",
+  },
+  RVN230: {
+    name: "stage-cannot-move",
+    severity: "error",
+    label: "this keeps the stage with its callers",
+    help: "keep this code with the callers, and pass the stage what it needs as an argument.",
   },
   RVN241: {
     name: "entry-in-flight",

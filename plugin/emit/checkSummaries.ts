@@ -65,7 +65,7 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     return [
       ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),
       ...component.forwards
-        .filter(({ name }) => changed.includes(name))
+        .filter(({ name, callers }) => callers === undefined && changed.includes(name))
         .map(({ name }) => ({ message: `code changes an object of \`${name}\`, which is a frozen copy`, span: at })),
       ...work.flatMap((expected) => {
         const body = found.get(expected.name);

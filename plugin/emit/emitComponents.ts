@@ -26,6 +26,7 @@ import { ModuleGraph } from "./source/moduleGraph.ts";
 import { ProgramSources } from "./source/sources.ts";
 import { importEnding, type ImportEnding } from "./text/specifiers.ts";
 import { emitFront } from "./emitFront.ts";
+import { encapsulatedAnalyses } from "../frontend/read/analyseEncapsulated.ts";
 
 /**
  * Emits a rewritten protocol as TypeScript: a class and a source map for every component of each rewritten role,
@@ -108,7 +109,8 @@ export function emitComponents(
   const readAsWritten = ofServices.flatMap(({ compared }) => compared);
   // Without a rewritten role, no proof relies on a constant. But a service runs on other threads than its application.
   const needsConstants = selections.length > 0 || services.length > 0;
-  const constants = needsConstants ? analysis.constants([...readByPure, ...readAsWritten]) : [];
+  const ofStages = encapsulatedAnalyses(open).flatMap((own) => own.constants([]));
+  const constants = needsConstants ? analysis.constants([...readByPure, ...readAsWritten], ofStages) : [];
   const unfrozen = classRoles(protocol).filter((role) => !needsConstants || isUnanalysed(role));
   assertListed(readByPure, constants, sources);
   const tables = [

@@ -12,13 +12,13 @@ import { overlap } from "../model/span.ts";
 /**
  * Gives one warning for each cause, at its first place, unless a violation of the language or a refusal reports it.
  *
- * @param onlyComputingAhead The roles whose plans need no analysis.
+ * @param mayBeOpaque The roles whose plans only compute ahead or move stages.
  */
 export function warnOfOpaqueRoles(
   { roles }: Protocol,
   violations: readonly Diagnostic[],
   refusals: readonly Diagnostic[],
-  onlyComputingAhead: readonly string[],
+  mayBeOpaque: readonly string[],
 ): readonly Diagnostic[] {
   const reaches = violations.flatMap((violation) => reachOf(violation) ?? []);
   // A field that holds a package's object makes the code opaque that creates or uses it, wherever that is.
@@ -30,7 +30,7 @@ export function warnOfOpaqueRoles(
     .filter((diagnostic) => reachOf(diagnostic) !== undefined)
     .map(({ span }) => span);
   const found = roles
-    .filter(({ name, external }) => !external && !onlyComputingAhead.includes(name))
+    .filter(({ name, external }) => !external && !mayBeOpaque.includes(name))
     .flatMap((role) => opaqueCausesIn(role).map((construct) => ({ role: role.name, ...construct })))
     // A member that the library lacks is a cause of its own.
     .filter(({ why }) => !mayBeConsequence || hasKind(why, "unknown-member"));

@@ -90,6 +90,8 @@ export interface Forward {
   readonly wakes?: readonly AwaitedEntry[];
   /** Present if the code moves with its continuations. All reads of state then stay upstream. */
   readonly handOff?: HandOff;
+  /** Present if `handler` is a stage: the handlers of `from` that may call it, each any number of times. */
+  readonly callers?: readonly string[];
 }
 
 export interface HandOff {
@@ -297,6 +299,8 @@ export interface Component {
   readonly partitioning: Partitioning | undefined;
   /** Handlers whose messages are parked until another component supplies an entry. @defaultValue none */
   readonly parks?: { readonly [handler: string]: AwaitedEntry };
+  /** The messages to `handlers` wait until this other component's forwards so far have been applied. */
+  readonly awaits?: string;
   /**
    * Marks a front, which runs no handler and no fragment. The messages of `handlers` pass through it, with or without a
    * predictor. An empty key takes its partitions in turn.

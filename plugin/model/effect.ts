@@ -120,7 +120,9 @@ export type Destination =
   /** The role's only member. */
   | { readonly kind: "only"; readonly field: string }
   /** The sender of the message being handled. */
-  | { readonly kind: "reply" };
+  | { readonly kind: "reply" }
+  /** The component of the same node to which the plan moves the stage that the message names. */
+  | { readonly kind: "stage" };
 
 export interface SendEffect extends EffectBase {
   readonly kind: "send";
@@ -158,6 +160,11 @@ export interface TimerEffect extends EffectBase {
 }
 
 export type Effect = WriteEffect | SendEffect | AppendEffect | TimerEffect;
+
+/** Tests for a call of a stage that runs in another component. */
+export function isStageCall(effect: Effect): effect is SendEffect {
+  return effect.kind === "send" && effect.destination.kind === "stage";
+}
 
 /** A construct that the analysis cannot follow. Its handler may access all state. */
 export interface OpaqueConstruct {
@@ -674,6 +681,8 @@ function printDestination(destination: Destination, print: TermPrinter): string 
       return destination.field;
     case "reply":
       return "the sender";
+    case "stage":
+      return "its stage";
   }
 }
 

@@ -114,7 +114,9 @@ export type HandlerTrigger =
   | { readonly kind: "after"; readonly timer: string; readonly key: Parameter | undefined }
   | { readonly kind: "start" }
   /** Runs once after a restart, when the durable state has been restored. */
-  | { readonly kind: "recover" };
+  | { readonly kind: "recover" }
+  /** A `@Stage()` method that the plan moves. Its callers send it their arguments. Any other stage is inlined. */
+  | { readonly kind: "stage" };
 
 export interface Parameter {
   readonly name: string;
@@ -278,8 +280,23 @@ export interface Role {
   readonly computedAhead?: readonly ComputedAhead[];
   /** Has an element for each pure function that the role may call. */
   readonly pureInputs?: readonly PureInputs[];
+  /** The names of the `@Stage()` methods, whether or not the plan moves them. @defaultValue none */
+  readonly stages?: readonly string[];
+  /** Has an element for each component to which the plan moves a stage. @defaultValue none */
+  readonly encapsulations?: readonly Encapsulation[];
   /** The fields that may start with another value in each instance. The runtime compares the others. */
   readonly mayDiffer?: readonly string[];
+}
+
+/** The members of a component with stages, as the symbols show them; see frontend/read/encapsulation.ts. */
+export interface Encapsulation {
+  readonly component: string;
+  /** The members that only this component uses. */
+  readonly own: readonly string[];
+  /** The fields and the statements of constructors that this component does without. */
+  readonly omitted: readonly Span[];
+  /** The first code by which the rest of the class may reach the component's state. The lists are then empty. */
+  readonly leak?: { readonly why: string; readonly fix: string; readonly span: Span };
 }
 
 export interface RestartObservation {
@@ -409,6 +426,10 @@ export function movedEffects(role: Role, moved: { handler: string; effects: read
 
 export function isFifo(handler: Handler | undefined): boolean {
   return handler?.trigger.kind === "message" && handler.trigger.fifo;
+}
+
+export function isStage(handler: Handler | undefined): boolean {
+  return handler?.trigger.kind === "stage";
 }
 
 /** Tests whether a handler replies to its messages. */

@@ -7,7 +7,7 @@ import { projectComponent } from "../analysis/slicing/projectComponent.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import { type Diagnostic, isError } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite, RewrittenRole } from "../model/component.ts";
-import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
+import { findHandler, isStage, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { overlap } from "../model/span.ts";
 import { movingDraft, nameForwards, stayingDraft, type ComponentDraft } from "./draft.ts";
@@ -22,6 +22,7 @@ import { decoupleComponent } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
 import { nameSharedForwards } from "../rules/composition/sharedForwards.ts";
 import { addFronts, asFront, withoutFront } from "./addFronts.ts";
+import { decoupleStages, movesStage } from "./decoupleStages.ts";
 
 export interface ApplyOptions {
   /**
@@ -101,6 +102,7 @@ function applyPlan(
     ...plan.components.flatMap((component) => validateComponent(protocol, role, component)),
     ...resolved.diagnostics,
     ...refuseEmptyMain(role, resolved.components),
+    ...refuseStayingStages(role, plan, resolved.components),
   ];
   const isMalformed = diagnostics.some(isError);
   const obscuring = [...refuseForeignDecorators(role, plan), ...refuseIsolation(role, plan)];
@@ -111,7 +113,10 @@ function applyPlan(
   let drafts: readonly ComponentDraft[] = [stayingDraft(role, resolved.components), ...moving.map(movingDraft)];
   // Components that name fields go first, because a field's effects leave every handler, in whichever component it
   // runs.
-  let pending = moving.toSorted((a, b) => Number(b.fields.length > 0) - Number(a.fields.length > 0));
+  const withStages = moving.filter((component) => movesStage(role, component));
+  let pending = moving
+    .filter((component) => !withStages.includes(component))
+    .toSorted((a, b) => Number(b.fields.length > 0) - Number(a.fields.length > 0));
   while (pending.length > 0) {
     const { component, result } = decideNext(protocol, role, drafts, pending, force);
     diagnostics.push(...result.diagnostics);
@@ -119,6 +124,12 @@ function applyPlan(
     // The remaining steps depend on where this component's fields end up.
     if (component.fields.length > 0 && result.diagnostics.some(isError) && !force) break;
     pending = pending.filter((other) => other !== component);
+  }
+  // Stages come last, because their callers must have their places.
+  for (const component of withStages) {
+    const result = decoupleStages(protocol, role, drafts, component);
+    diagnostics.push(...result.diagnostics);
+    drafts = result.drafts;
   }
 
   const named = nameForwards(
@@ -133,11 +144,12 @@ function applyPlan(
         ? NOT_PARTITIONED
         : partitionComponent(protocol, role, considered, forwards, { force, explains });
     diagnostics.push(...partitioned.diagnostics);
-    const { name, handlers, parks, proofs } = draft;
+    const { name, handlers, parks, awaits, proofs } = draft;
     const component = { role: role.name, name, handlers, forwards, partitioning: partitioned.partitioning };
     return {
       ...component,
       ...(Object.keys(parks).length === 0 ? {} : { parks }),
+      ...(awaits !== undefined && { awaits }),
       ...(draft.request?.restart && { restartsAlone: true }),
       proofs: [...proofs, ...partitioned.proofs],
       ...(plan.isUnordered && { isUnordered: true }),
@@ -248,6 +260,23 @@ function refuseEmptyMain(role: Role, components: readonly ResolvedComponent[]): 
       help: "remove this component, or move fewer handlers.",
     }),
   ];
+}
+
+/** The analysis has detached the stages that the written plan moves, so it describes no plan in which one stays. */
+function refuseStayingStages(
+  role: Role,
+  plan: RequestedPlan,
+  components: readonly ResolvedComponent[],
+): readonly Diagnostic[] {
+  const moved = components.flatMap(({ handlers }) => handlers.map(({ handler }) => handler));
+  return role.handlers
+    .filter((handler) => isStage(handler) && !moved.includes(handler.name))
+    .map(({ name }) =>
+      createDiagnostic("RVN450", `the plan must name the stage \`${name}\` in \`moves\``, plan.span, {
+        label: "this leaves the stage with its callers",
+        help: `add \`"${name}"\` to the \`moves\` of a component.`,
+      }),
+    );
 }
 
 function unrewritten(role: Role): RewrittenRole {

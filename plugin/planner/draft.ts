@@ -23,6 +23,8 @@ export interface ComponentDraft {
   /** Slices that moved into this component. */
   readonly forwarded: readonly HandlerSlice[];
   readonly parks: { readonly [handler: string]: AwaitedEntry };
+  /** See `Component.awaits`. */
+  readonly awaits?: string | undefined;
   readonly proofs: readonly Proof[];
 }
 
@@ -64,11 +66,11 @@ export function toOtherComponent(
     name,
     handlers,
     left,
-    forwarded: forwarded.map(({ handler, slice, channel }) => ({
+    forwarded: forwarded.map(({ handler, slice, channel, from }) => ({
       name: handler,
       handler,
       slice,
-      from: entryOf(drafts, handler),
+      from: from ?? entryOf(drafts, handler),
       channel: channel ?? "once",
     })),
   };

@@ -21,7 +21,7 @@ export function validateKeys(
   if (by === undefined) return [];
   const routed = [...new Set([...handlers, ...forwards.map(({ handler }) => handler)])]
     .flatMap((handler) => findHandler(role, handler) ?? [])
-    .filter(({ trigger }) => trigger.kind === "message")
+    .filter(({ trigger }) => trigger.kind === "message" || trigger.kind === "stage")
     .map((handler) =>
       forwards.filter((forward) => forward.handler === handler.name).reduce(withForwardedColumns, handler),
     );

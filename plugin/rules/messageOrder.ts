@@ -69,7 +69,7 @@ import {
 } from "../analysis/paths/messages.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../model/component.ts";
-import { findRole, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
+import { findHandler, findRole, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { sameTerm, type Term } from "../model/term.ts";
 import { groupPairs } from "../model/unorderedMessages.ts";
@@ -229,6 +229,24 @@ function* forksAtEntry(
     if (isSafe(conflict.field)) continue;
     const fork = findFork(first, second, [...conflict.equalities, ...given]);
     if (fork !== undefined) yield { fork, conflict };
+  }
+  // The keys of a stage are not those of the message that leads to its call.
+  for (const conflict of conflictsThroughStages(role, components, pair)) {
+    const fork = findFork(first, second, given);
+    if (fork !== undefined) yield { fork, conflict: { ...conflict, equalities: [] } };
+  }
+}
+
+/** Yields the conflicts between the stages that one of two inputs may call, and the other input. */
+function* conflictsThroughStages(
+  role: Role,
+  components: readonly Component[],
+  [first, second]: readonly [ReceivingCode, ReceivingCode],
+): Generator<OrderConflict> {
+  for (const { handler: name, callers = [] } of components.flatMap(({ forwards }) => forwards)) {
+    const handler = findHandler(role, name);
+    if (handler && callers.includes(first.handler.name)) yield* conflictsInState(role, { handler }, second);
+    if (handler && callers.includes(second.handler.name)) yield* conflictsInState(role, first, { handler });
   }
 }
 

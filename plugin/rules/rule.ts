@@ -9,7 +9,7 @@ import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectCom
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Channel, Component, Forward, Partitioning, Proof, AwaitedEntry } from "../model/component.ts";
 import { usesScheduler } from "../model/effect.ts";
-import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
+import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 
@@ -100,16 +100,35 @@ export interface Separation {
 }
 
 /** Statements that move out of their handler. */
-export interface HandlerSlice extends Pick<Forward, "channel" | "commutes" | "isLogged" | "above" | "wakes"> {
+export interface HandlerSlice extends Pick<
+  Forward,
+  "channel" | "commutes" | "isLogged" | "above" | "wakes" | "callers"
+> {
   readonly handler: string;
   readonly slice: Slice;
   /** @defaultValue The step's new component. */
   readonly to?: string;
+  /** @defaultValue The component at which the handler's message enters. */
+  readonly from?: string;
 }
 
 export interface DecouplingRule extends Rule<DecouplingStep, Separation> {
   readonly obligation: Obligation;
 }
+
+/** A step that moves stages, and perhaps handlers, to a new component. */
+export interface StageStep extends Pick<DecouplingStep, "protocol" | "role" | "component"> {
+  readonly stages: readonly Handler[];
+  readonly handlers: readonly Handler[];
+  /** The slices that other steps have moved out of any handler. */
+  readonly left: readonly PlacedSlice[];
+  /** The other components, each with its handlers and stages. */
+  readonly others: readonly { readonly name: string; readonly handlers: readonly Handler[] }[];
+  /** The span of the plan's request, or undefined in a search. */
+  readonly request: Span | undefined;
+}
+
+export type StageRule = Rule<StageStep, Pick<Separation, "slices"> & Pick<Component, "awaits">>;
 
 /** Tests whether the step forwards effects on state, in either direction. */
 export function movesState(step: DecouplingStep): boolean {

@@ -19,7 +19,7 @@ import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
 import { orderedPartitioning } from "./partitioning/orderedPartitioning.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import { summedCounters } from "./partitioning/summedCounters.ts";
-import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
+import type { CompositionRule, DecouplingRule, PartitioningRule, StageRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
 import { durableHelpers } from "./composition/durableHelpers.ts";
 import { handOff } from "./decoupling/handOff.ts";
@@ -29,6 +29,7 @@ import { separateRestarts } from "./composition/separateRestarts.ts";
 import { isolatedListeners } from "./composition/isolatedEntries.ts";
 import { loggedForwards } from "./composition/loggedForwards.ts";
 import { oneLog } from "./composition/oneLog.ts";
+import { stages } from "./decoupling/stages.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
 export const decouplingRules: readonly DecouplingRule[] = [
@@ -40,6 +41,9 @@ export const decouplingRules: readonly DecouplingRule[] = [
   handOver,
   asymmetric,
 ];
+
+/** This rule alone decides a component to which the plan moves a stage. */
+export const stageRule: StageRule = stages;
 
 /** These rules are tried in order, and the first proof is used. */
 export const partitioningRules: readonly PartitioningRule[] = [

@@ -173,6 +173,12 @@ export class Activations {
     return true;
   }
 
+  /** Records the exception that has ended a stage. Its caller goes on. */
+  reportStage(stage: string, error: unknown): void {
+    if (this.#canUndo() && isStackOverflow(error)) throw error;
+    this.#reject(stage, error, undefined);
+  }
+
   setTimers(changes: readonly TimerChange[]): void {
     const { clock } = this.#parts;
     for (const { handler, key, milliseconds } of changes) {

@@ -96,7 +96,7 @@ export class ComponentHost extends HostAssembly {
     return result;
   }
 
-  /** Returns undefined if the message's handler needs a stage that a burst would skip. See {@link Burst}. */
+  /** Returns undefined if the message's handler needs a step that a burst would skip. See {@link Burst}. */
   openBurst(first: Message, arrival: Arrival, limit: number, isUntrusted: boolean): Burst | undefined {
     if (limit === 0 || arrival.size === 0 || this.#handlerNamed(first.handler)?.isDirect !== true) return undefined;
     return new Burst(this, first, arrival, limit, isUntrusted ? this.#clientInput : undefined);

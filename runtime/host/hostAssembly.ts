@@ -75,6 +75,8 @@ import { guardCode } from "../state/constants/guardCode.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
 import { encodedOf, bytesOf } from "../wire/codec/block.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
+import { hostStages } from "../../decorators/stage.ts";
+import { createStageRunner } from "./stages.ts";
 
 /**
  * Creates a membrane that does nothing, for clients, fronts and coordinators. It claims that it can undo, because they
@@ -112,7 +114,7 @@ export interface HostedHandler extends EntryPoint {
   readonly yields: boolean;
   /** True if a coordinator passes the payload on as bytes. */
   readonly isRelayed: boolean;
-  /** True if no stage stands between a message and its activation, so that it can begin a burst; see burst.ts. */
+  /** True if no step stands between a message and its activation, so that it can begin a burst; see burst.ts. */
   readonly isDirect: boolean;
   readonly method: Method;
 }
@@ -217,6 +219,7 @@ export abstract class HostAssembly {
     this.outbox.channels = this.channels;
     this.durability = isFront ? undefined : this.#openStorage();
     this.membrane = this.#wrapState(object);
+    this.#hostStages([object, this.membrane.view]);
     this.freezesPayloads = this.#needsFrozenPayloads();
     this.activations = new Activations({
       instance,
@@ -382,6 +385,18 @@ export abstract class HostAssembly {
     return { object, forwardsTo };
   }
 
+  #hostStages(objects: readonly object[]): void {
+    const { role, component } = this.routes;
+    const runner = createStageRunner({
+      stages: role.stages,
+      component,
+      rules: this.options.deployment.rules.forward,
+      outbox: this.outbox,
+      report: (stage, error) => this.activations.reportStage(stage, error),
+    });
+    for (const object of objects) hostStages(object, runner);
+  }
+
   /** Runs a constructor with its reactions. */
   #construct(
     deployed: DeployedComponent,
@@ -429,6 +444,7 @@ export abstract class HostAssembly {
       journal: () => this.#createJournals().create(),
       timers: () => ({}),
     });
+    this.#hostStages([object]);
     const methods = new Map(this.#findMethods(object, [...coordinated.loans.keys()], initial));
     this.coordination?.attach?.({
       object,
@@ -493,6 +509,8 @@ export abstract class HostAssembly {
     const { durableFrozen: frozen, durableAliases, isolated, foreign } = this.#schema ?? {};
     if (durableAliases === true) this.durability?.state.keepAliases();
     const loansNeedViews = this.ownership?.needsViews(object) === true;
+    // The compiler has analysed all code of a component with moved stages, so no foreign object reaches its state.
+    const hasStages = role.stages.values().some(({ component }) => component === this.routes.component);
     if (parts.membrane === undefined && this.durability === undefined && !loansNeedViews)
       return parts.analysed?.plainState(object, this.ownership) ?? { ...unwatched(object), canUndo: false };
     return requirePart(parts, "membrane", this.instance).createMembrane(object, {
@@ -502,7 +520,7 @@ export abstract class HostAssembly {
       primitives: this.#schema?.durablePrimitives ?? [],
       frozen,
       isolated,
-      foreign,
+      foreign: foreign === true && !hasStages,
       undoesFaults: this.coordination?.undoesFaults === true || loansNeedViews,
     });
   }
@@ -558,10 +576,10 @@ export abstract class HostAssembly {
     return new Map(hosted.map((handler) => [handler.name, handler]));
   }
 
-  #isDirect({ name, ask, yields, parks, wakes }: DeployedHandler): boolean {
+  #isDirect({ name, ask, yields, parks, awaits, wakes }: DeployedHandler): boolean {
     const mayBypass = this.coordination?.allowsBursts === true && coordinationKind(name) === undefined;
     const coordination = mayBypass ? undefined : this.coordination;
-    return (coordination ?? this.front ?? this.precomputed ?? ask ?? yields ?? parks ?? wakes) === undefined;
+    return (coordination ?? this.front ?? this.precomputed ?? ask ?? yields ?? parks ?? awaits ?? wakes) === undefined;
   }
 
   /** Every participant has channels, so `#openChannels` reports a missing part. */

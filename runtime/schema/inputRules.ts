@@ -11,7 +11,7 @@
  * This handler accepts `{ id: "b1" }` from a `Participant`. It refuses the same message from a `Client`, because the
  * type of `from` does not name that role.
  */
-import type { HandlerSchema, ProtocolSchema, Schema } from "../../decorators/schema.ts";
+import type { HandlerSchema, NamedSchema, ProtocolSchema, Schema } from "../../decorators/schema.ts";
 import { forInspection, type Encoded } from "../wire/codec/block.ts";
 import type { PayloadRules } from "../wire/codec/payloadRules.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
@@ -153,6 +153,18 @@ function findReplyProblem(
   return mismatch && printMismatch("reply", mismatch) + fix;
 }
 
-export const validationPart = { createInputRules, findReplyProblem };
+/** Returns a function that says why the arguments of a stage do not have the types of its parameters. */
+function checkArgumentsOf(
+  properties: readonly NamedSchema[],
+  schema: ProtocolSchema | undefined,
+): (payload: object) => string | undefined {
+  const validate = createValidator({ kind: "object", properties }, schema?.definitions ?? {}, "open");
+  return (payload) => {
+    const mismatch = validate(payload);
+    return mismatch && printMismatch("arguments", mismatch);
+  };
+}
+
+export const validationPart = { createInputRules, findReplyProblem, checkArgumentsOf };
 
 export type Validation = typeof validationPart;

@@ -63,11 +63,12 @@ export interface DeployedHandler {
   readonly component: number;
   readonly key?: KeyFunction | undefined;
   readonly internal: boolean;
-  /** This and the next seven properties are those of the {@link HandlerRoute}. */
+  /** This and the next eight properties are those of the {@link HandlerRoute}. */
   readonly channel: HandlerRoute["channel"];
   readonly commutes?: HandlerRoute["commutes"];
   readonly above?: HandlerRoute["above"];
   readonly parks?: HandlerRoute["parks"];
+  readonly awaits?: HandlerRoute["awaits"];
   readonly wakes?: HandlerRoute["wakes"];
   readonly yields?: HandlerRoute["yields"];
   readonly logged?: HandlerRoute["logged"];
@@ -90,6 +91,18 @@ export interface DeployedHandler {
   /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
   readonly parameters?: readonly string[] | undefined;
   /** Encodes and decodes the payloads. */
+  readonly codec: MessageCodec;
+}
+
+/** A `@Stage()` method. */
+export interface DeployedStage {
+  /** The component to which a plan has moved it, as an index into {@link DeployedRole.components}. */
+  readonly component: number | undefined;
+  /** Convert between its arguments and a payload, which has one property for each parameter. */
+  readonly pack: (...values: readonly unknown[]) => object;
+  readonly unpack: (payload: unknown) => unknown[];
+  /** Returns the reason why a payload does not have the types of the parameters. */
+  readonly findProblem: (payload: object) => string | undefined;
   readonly codec: MessageCodec;
 }
 
@@ -121,6 +134,7 @@ export interface DeployedRole {
   readonly isOpen: boolean;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
+  readonly stages: ReadonlyMap<string, DeployedStage>;
   /**
    * The trigger and the component of each timer, start and recovery handler. Replicated ones fire at the coordinator.
    */

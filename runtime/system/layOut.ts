@@ -34,8 +34,16 @@ import type { Validation } from "../schema/inputRules.ts";
 import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { NodeClass, RewrittenSystem } from "./system.ts";
 import { CHANNEL_CONTROLS, FENCE, FENCE_PASSED, replyHandler } from "../wire/reservedHandlers.ts";
-import type { DeployedAsk, DeployedComponent, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
+import type {
+  DeployedAsk,
+  DeployedComponent,
+  DeployedHandler,
+  DeployedRole,
+  DeployedStage,
+  Deployment,
+} from "./deployment.ts";
 import { digest, tableVersion } from "../wire/routing/tableVersion.ts";
+import { argumentListOf } from "./argumentLists.ts";
 
 /** The nodes of one role. The class of an external role is its driver. */
 export interface Members extends Pick<DeployedRole, "roleClass" | "configurations" | "isOpen"> {
@@ -168,6 +176,7 @@ function deployRole({ roleClass, ids, configurations, isOpen }: Members, context
     issuesOperations: issuesOperations(roleClass),
     components,
     handlers: deployHandlers(name, components, triggersOf(roleClass), codecOf, context),
+    stages: deployStages(name, routes, context),
     timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
@@ -191,14 +200,14 @@ function deployHandlers(
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
   const written = Object.entries(routes.handlers).map(([name, route]): DeployedHandler => {
-    const { component, key, channel, above, parks, wakes, variant, rotates = false, internal = false } = route;
+    const { component, key, channel, above, parks, awaits, wakes, variant, rotates = false, internal = false } = route;
     const message = variant?.message ?? name;
     const index =
       indexes.get(component) ?? fail(`${role}.${name} is routed to ${component}, which is not a component.`);
     const replicated = replicationOf(routes, route);
     const sealedBy = sealedColumns(table, role, message);
     const to = indexes.get(entryOf(routes, route)) ?? index;
-    const codec = internal ? new MessageCodec() : codecOf(message);
+    const codec = internal && route.stage === undefined ? new MessageCodec() : codecOf(route.stage ?? message);
     const input = internal ? undefined : validation?.createInputRules(schema, role, message, codec);
     const trigger = internal ? undefined : triggers.get(message);
     const derived = roleSchemaOf(schema, role)?.handlers[message];
@@ -223,6 +232,7 @@ function deployHandlers(
       broadcast: route.broadcast,
       level: route.level,
       parks,
+      awaits,
       wakes,
       replicated,
       sealedBy,
@@ -235,6 +245,23 @@ function deployHandlers(
     ...coordinationHandlers(routes, components),
   ];
   return new Map(handlers.map((handler) => [handler.name, handler]));
+}
+
+function deployStages(role: string, routes: RoleRoutes, { schema, validation }: Context): DeployedRole["stages"] {
+  const stages = Object.entries(roleSchemaOf(schema, role)?.stages ?? {}).map(([name, parameters]) => {
+    const { pack, spread } = argumentListOf(parameters.map((parameter) => parameter.name));
+    const list = spread((...values) => values);
+    const forward = Object.values(routes.handlers).find(({ stage }) => stage === name);
+    const stage: DeployedStage = {
+      component: forward && Object.keys(routes.components).indexOf(forward.component),
+      pack,
+      unpack: (payload) => list.call(stage, payload) as unknown[],
+      findProblem: (validation ?? fail("This program links no validator.")).checkArgumentsOf(parameters, schema),
+      codec: new MessageCodec([]),
+    };
+    return [name, stage] as const;
+  });
+  return new Map(stages);
 }
 
 function deployAsk(

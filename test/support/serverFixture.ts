@@ -14,7 +14,7 @@ export function serverFixture(members: string, components: string, top = ""): Pi
   return {
     name: `server-${String(built)}`,
     files: {
-      "protocol.ts": `import { Ask, Determines, Durable, Every, injective, On, peer, peers, pure, Role, Tally, type Ref } from "riven";
+      "protocol.ts": `import { Ask, Determines, Durable, Every, injective, On, peer, peers, pure, Role, Stage, Tally, type Ref } from "riven";
         ${top}
         @Role({ external: true }) export abstract class Client { abstract got(m: { text: string }): void; }
         @Role() export class Server { private readonly clients = peers(() => Client); ${members} }`,

@@ -160,7 +160,8 @@ function nameEffect({ effect }: EffectView, bindings: readonly TermSubstitution[
       return `${effect.operation} ${effect.cell.field} ${terms.join(" ")}`;
     case "send": {
       const { destination } = effect;
-      const to = destination.kind === "reply" ? nameTerm({ kind: "sender" }, bindings) : destination.field;
+      const field = "field" in destination ? destination.field : "";
+      const to = destination.kind === "reply" ? nameTerm({ kind: "sender" }, bindings) : field;
       return `send ${effect.roles.join("|")}.${effect.message} ${to} ${terms.join(" ")}`;
     }
     case "append":

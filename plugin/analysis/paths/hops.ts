@@ -63,12 +63,22 @@ export function pathsOf(components: readonly Component[], output: OutgoingMessag
   for (const component of components) {
     for (const forward of component.forwards) {
       if (forward.handler !== handler.name || !performs(forward, output)) continue;
-      forwarded.push([...direct, { component, at: instanceOf(component, handler, output, forward) }]);
+      forwarded.push([
+        ...direct,
+        ...hopsOfCallers(components, forward),
+        { component, at: instanceOf(component, handler, output, forward) },
+      ]);
     }
   }
   // The handler may return before it forwards.
   const mayStay = output.kind === "opaque" || (output.kind === "reply" && !output.receiver.external);
   return forwarded.length === 0 || mayStay ? [direct, ...forwarded] : forwarded;
+}
+
+/** No message enters at a stage, so its path begins at the component that calls it. */
+function hopsOfCallers(components: readonly Component[], { from, callers }: Forward): readonly Hop[] {
+  const senders = callers === undefined ? [] : components.filter(({ name }) => name === from);
+  return senders.map((component) => ({ component, at: component.partitioning === undefined ? [] : "any" }));
 }
 
 function performs({ effects, yields, handOff }: Forward, output: OutgoingMessage): boolean {

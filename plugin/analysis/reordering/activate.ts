@@ -184,6 +184,7 @@ function receiverOf({ destination, loops = [], span }: SendEffect, scope: TrialS
     case "one":
       return print(evaluate(destination.id, scope));
     case "only":
+    case "stage":
       return "";
     case "all": {
       const peers = loops

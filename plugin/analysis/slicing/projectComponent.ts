@@ -14,7 +14,7 @@
 import { loopsIn } from "../../model/comprehension.ts";
 import type { Access, Condition, Effect, HandlerBody, Reply, ThrowSite } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
-import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
+import { findHandler, isStage, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { memoise, type Cell, type Term, mapSubterms } from "../../model/term.ts";
 import type { Slice } from "./inferSlices.ts";
@@ -79,7 +79,7 @@ function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]
 function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]): Handler {
   const { body } = handler;
   const trigger = { kind: "message", fifo: false } as const; // a forward from a timer is not a firing, and channels define their own order
-  if (body === undefined) return { ...handler, name, trigger };
+  if (body === undefined || isStage(handler)) return { ...handler, name, trigger };
   const { region } = slice;
   const reads = findReads(body, slice);
   const here = (slice.handOff === undefined ? body.reads : []).filter((read) => reads.all.has(read));

@@ -10,7 +10,7 @@
 import { writeOf } from "../footprints/inferFootprints.ts";
 import { without } from "./sliceStatements.ts";
 import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
-import { regionsIn, type Access, type Effect, type HandlerBody } from "../../model/effect.ts";
+import { isStageCall, regionsIn, type Access, type Effect, type HandlerBody } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 
@@ -43,16 +43,29 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
     const forwards = leaving.filter(
       (forward) => forward.handler === handler && (slice === undefined || contains(slice.region, forward.region)),
     );
-    const effects = body.effects.filter(
-      ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((forward) => forward.effects.includes(id)),
-    );
+    const effects = body.effects
+      .filter(
+        ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((forward) => forward.effects.includes(id)),
+      )
+      .filter((effect) => !isStageCall(effect));
+    const stages = leaving.filter(({ callers }) => callers?.includes(handler));
     const reads = without(
       slice === undefined ? body.root.reads : readsOf(body, slice),
       forwards.flatMap((forward) => readsOf(body, forward)),
     );
     const fields = fieldsOf(effects, reads);
     const { sinks = [] } = body;
-    return [{ name, handler, effects, fields, sinks, forwards, isUnderstood: body.opaque.length === 0 }];
+    return [
+      {
+        name,
+        handler,
+        effects,
+        fields,
+        sinks,
+        forwards: [...forwards, ...stages],
+        isUnderstood: body.opaque.length === 0,
+      },
+    ];
   });
 }
 

@@ -38,6 +38,7 @@ import { enter, type Inline } from "./enter.ts";
 import { callPackage, createEntry, holdsEntry, isEntryClass, useEntry } from "./isolatedEntries.ts";
 import { callNamed, callTrusted, isImmutable } from "./namedCalls.ts";
 import { callStored } from "./storedFunctions.ts";
+import { callStage } from "./stages.ts";
 
 function calleeOf(value: Case): Callee | undefined {
   if (value.kind === "data") return value.objects[0]?.callee;
@@ -143,6 +144,8 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
       case "closure": {
         const { kind, isAsync } = callee.closure.code();
         if (kind === "base" || kind === "derived") return run.fail("a class throws if it is called without `new`");
+        const ofStage = callStage(run, inline, callee.closure, self, args, usage);
+        if (ofStage !== undefined) return ofStage;
         // A term that names an async function would denote the promise, and not the awaited value.
         return name === undefined || isAsync === true || bitsOf(self) !== run.undefined.bits
           ? enter(run, inline, callee.closure, self, args, usage)

@@ -363,7 +363,7 @@ type Send = Extract<Action, { kind: "send" }>;
 function noteSend({ instance, heap, entryUses }: Activation, send: Send): void {
   entryUses.listenerSends = true;
   const { sends } = isolationOf(instance);
-  const field = send.destination.kind === "reply" ? "#sender" : send.destination.field;
+  const field = "field" in send.destination ? send.destination.field : "#sender";
   const name = JSON.stringify([send.roles, send.message, field, send.unproven]);
   if (sends.has(name)) return;
   sends.set(name, { send, field });

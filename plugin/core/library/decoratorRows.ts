@@ -17,7 +17,7 @@ export const INERT_DECORATOR = "$inertDecorator";
  */
 export const DECORATORS: ReadonlySet<string> = new Set([
   ...["Role", "Service", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
-  ...["Durable", "Fifo", "Determines", "Invariant"],
+  ...["Durable", "Fifo", "Determines", "Invariant", "Stage"],
 ]);
 
 const METADATA: Row = { class: "memory", primitive: "metadata" };

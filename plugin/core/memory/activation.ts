@@ -39,6 +39,7 @@ import type { CallContext, ControlState } from "./control.ts";
 import { EventLog, type EventLogPosition } from "./eventLog.ts";
 import type { Precision } from "./precision.ts";
 import type { InitialTimer, Distributive, Action, Sequential, Event, LoopWatch } from "./events.ts";
+import type { Schema } from "../../../decorators/schema.ts";
 
 /** The violations of the language that executions have met. The frontend words them. */
 export interface Violations {
@@ -120,6 +121,18 @@ export interface Isolation {
   readonly sends: Map<string, { readonly send: Extract<Action, { kind: "send" }>; readonly field: string }>;
 }
 
+/** A `@Stage()` method; see stages.ts. */
+export interface StageDeclaration {
+  readonly role: string;
+  /** The whole method. */
+  readonly span: Span;
+  readonly parameters: readonly string[];
+  /** The type of the payload that carries the arguments. */
+  readonly input: Schema;
+  /** The component to which the plan moves it. */
+  readonly component: string | undefined;
+}
+
 /** What one activation has done with isolated entries. */
 interface EntryLog {
   first?: Span;
@@ -171,6 +184,8 @@ export interface Instance {
   /** The collections that handlers move out of each field; see moves.ts. */
   moved?: Map<string, FieldTransfer>;
   isolation?: Isolation;
+  /** Each stage by its name, with the type of the payload that carries its arguments. */
+  stages?: ReadonlyMap<string, StageDeclaration & { readonly payload: (run: Activation) => Type }>;
   /** The names of the durable fields. */
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
@@ -276,6 +291,10 @@ export class Activation {
   readonly entryUses: EntryLog = { misuses: [], listened: [], listeners: [], created: [] };
   /** The activation runs the callback of a timer that the constructor has started. */
   isInitialTimer = false;
+  /** The component with stages that runs the activation. */
+  component: string | undefined;
+  /** The activation is that of a stage, and has not called its method yet. */
+  entersStage = false;
   /** Present in a handler without a message, whose loops may then be described by `entryLoops`. */
   loopWatch: LoopWatch | undefined;
   entryLoops: EntryLoops | undefined;

@@ -96,7 +96,7 @@ function rolesOf({ handle }: HeapObject): readonly string[] {
 }
 
 /** Builds the payload that the runtime sends to a handler that lists its parameters. */
-function recordOf(run: Activation, names: readonly string[], args: Given): Value {
+export function recordOf(run: Activation, names: readonly string[], args: Given): Value {
   const record = allocate(run, "record", "arguments");
   for (const [i, name] of names.entries()) define(run, record, run.constant(name), argumentAt(run, args, i));
   return record;

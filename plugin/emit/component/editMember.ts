@@ -8,7 +8,7 @@ import { usesIn } from "../source/moduleSlice.ts";
 import type { ProgramSources } from "../source/sources.ts";
 import { needsSemicolon, withComments } from "../text/layout.ts";
 import { insertAt, removeWithSpace, type Replacement } from "../text/pieceWriter.ts";
-import { findNodes, rangeOf, subtract, type Range } from "../text/ranges.ts";
+import { findNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
 import { isReceiver, parameterEdits } from "./parameterEdits.ts";
 import { isField, nameOf, type MemberNode, type SelectedCode } from "./selectCode.ts";
 import { remainingRanges, slicesIn } from "./slices.ts";
@@ -41,7 +41,11 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
       ),
     );
   const whole = remainingRanges(rangeOf(node), outgoing);
-  const removals = [...decoratorEdits(node, context), ...(isSliced ? unusedTypes(whole, context.sources) : [])];
+  const removals = [
+    ...decoratorEdits(node, context),
+    ...omittedStatements(node, context.selected),
+    ...(isSliced ? unusedTypes(whole, context.sources) : []),
+  ];
   const code = without(whole, removals);
   const hasParameters = ts.isConstructorDeclaration(node) ? node.body !== undefined : isSliced;
   const parameters = ts.isFunctionLike(node) && hasParameters ? editParameters(node, code, context) : [];
@@ -92,11 +96,19 @@ function decoratorEdits(
     ? role.fields.some(
         (field) => memberOfField(field.name) === name && field.is.kind === "state" && selected.used.has(field.name),
       )
-    : methodsOf(role, component.handlers).includes(name);
+    : [...methodsOf(role, component.handlers), ...(role.stages ?? [])].includes(name);
   const decorators = applies || !ts.canHaveDecorators(node) ? [] : (ts.getDecorators(node) ?? []);
   return decorators
     .filter((decorator) => !role.foreignDecorators.some((span) => sources.rangeAt(span).end === decorator.end))
     .map((decorator) => removeWithSpace(rangeOf(decorator)));
+}
+
+function omittedStatements(node: ts.ClassElement, { omitted }: SelectedCode): readonly Replacement[] {
+  const statements = ts.isConstructorDeclaration(node) ? (node.body?.statements ?? []) : [];
+  return statements
+    .filter((statement) => omitted.some((range) => within(range, rangeOf(statement))))
+    .map((statement) => withComments(rangeOf(statement), statement))
+    .map(({ file, start, end }) => ({ file, start: file.text.slice(0, start).trimEnd().length, end, text: "" }));
 }
 
 /** Makes a private member protected if only initialisation needs it, because TypeScript may report it as unused. */

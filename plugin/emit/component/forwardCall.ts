@@ -46,7 +46,7 @@ function replaceStatements(moved: MovedText, field: string): readonly Replacemen
   const pieces = [...values, ...hoisted.map(({ node, before, after }) => before + node.getText() + after)];
   const begin = `${printResultUse(yields)}this.${field}.${shape.forward.name}(`;
   // The placeholder stands for a value of any type.
-  const finish = (yields === undefined ? ")" : ") as never") + (ts.isStatement(last) ? ";" : "");
+  const finish = (yields === undefined ? ")" : ") as never") + (ts.isStatement(last) || ts.isBlock(last) ? ";" : "");
   if (pieces.length === 0)
     return [{ file, start, end, text: `${begin}${shape.sender === undefined ? "" : "{}"}${finish}` }];
 

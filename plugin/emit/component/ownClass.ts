@@ -14,7 +14,8 @@ import { EmissionError } from "../emissionError.ts";
 import type { ProgramSources } from "../source/sources.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 import type { MemberContext } from "./editMember.ts";
-import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
+import { classOf, keptRanges, mentionsIn, nameOf } from "./selectCode.ts";
+import { isBoundReceiver } from "../../frontend/read/encapsulation.ts";
 
 /**
  * The copied classes are found by their types, so each `extends` clause must provably evaluate to the class before it.
@@ -52,6 +53,12 @@ export function assertSameFields({ role, selected: { classes }, sources }: Membe
   }
 }
 
+/** Tests for the method in `this.method.bind(this)`. */
+function isBound({ parent }: ts.Node): boolean {
+  const call = callOf(parent);
+  return call !== undefined && ts.isCallExpression(call) && call.arguments.some(isBoundReceiver);
+}
+
 /** Follows a name through imports. */
 function declarationOf(expression: ts.Expression, sources: ProgramSources): ts.Node | undefined {
   const symbol = sources.checker.getSymbolAtLocation(unwrapped(expression));
@@ -69,10 +76,10 @@ export function assertClassIsHidden(context: MemberContext, rewritten: Rewritten
   const members = [...selected.members];
   const names = members.flatMap((member) => (ts.isConstructorDeclaration(member) ? [] : (nameOf(member) ?? [])));
   const methods = members.filter(ts.isMethodDeclaration).map(nameOf);
-  const code = members.map(rangeOf);
+  const code = members.flatMap((member) => keptRanges(member, selected.outgoing, selected.omitted));
   const mayRevealClass = (name: string | undefined, node: ts.Node): boolean => {
     if (name === undefined || !names.includes(name)) return true;
-    return methods.includes(name) && !callOf(node);
+    return methods.includes(name) && !callOf(node) && !isBound(node);
   };
   const [use] = [
     ...mentionsIn(code, selected.classes)

@@ -14,10 +14,11 @@ import { memoise } from "../../model/term.ts";
 import { EmissionError } from "../emissionError.ts";
 import { isInert, isStatic } from "../source/exposure.ts";
 import type { ProgramSources } from "../source/sources.ts";
-import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
+import { findNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
 import { workOf } from "../../analysis/slicing/work.ts";
 import { findSlices, incomingRanges, remainingRanges, type MovedText } from "./slices.ts";
 import { methodsOf } from "../../model/variants.ts";
+import { isBoundReceiver } from "../../frontend/read/encapsulation.ts";
 
 /** A class element, or a parameter of a constructor that declares a field. */
 export type MemberNode = ts.ClassElement | ts.ParameterPropertyDeclaration;
@@ -32,6 +33,8 @@ export interface SelectedCode {
   readonly mentioned: ReadonlySet<string>;
   readonly outgoing: readonly MovedText[];
   readonly incoming: readonly MovedText[];
+  /** The initialisation that a component with stages does without. */
+  readonly omitted: readonly Range[];
 }
 
 /** A use of `this` or `super`. Without a name, the code may use any member. */
@@ -39,6 +42,29 @@ interface Mention {
   readonly name: string | undefined;
   readonly node: ts.Node;
   readonly isSuper: boolean;
+}
+
+/** Finds the code that a component does without, because a boundary of stages separates the two. */
+function omissionsOf(
+  { encapsulations = [] }: Role,
+  component: Component,
+  sources: ProgramSources,
+): { readonly omitted: readonly Range[]; readonly isAbsent: (node: MemberNode | ts.Statement) => boolean } {
+  const own = encapsulations.filter((known) => known.component === component.name);
+  const omitted = own.flatMap((known) => known.omitted).map((span) => sources.rangeAt(span));
+  const ofOthers = encapsulations.filter((known) => !own.includes(known)).flatMap((known) => known.own);
+  const isAbsent = (node: MemberNode | ts.Statement): boolean =>
+    omitted.some((range) => within(range, rangeOf(node))) ||
+    (!ts.isStatement(node) && ofOthers.includes(nameOf(node) ?? ""));
+  return { omitted, isAbsent };
+}
+
+export function keptRanges(
+  member: ts.Node,
+  outgoing: readonly MovedText[],
+  omitted: readonly Range[],
+): readonly Range[] {
+  return remainingRanges(rangeOf(member), outgoing).flatMap((range) => subtract(range, omitted));
 }
 
 export function selectCode(
@@ -51,9 +77,10 @@ export function selectCode(
   const { primitives = [], failing = [] } = identities ?? {};
   const classes = copiedClasses(role, sources);
   const { outgoing, incoming } = findSlices(role, rewritten, component, sources);
-  const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
+  const { omitted, isAbsent } = omissionsOf(role, component, sources);
+  const all = classes.flatMap(membersOf).filter((member) => !isStatic(member) && !isAbsent(member));
   const mentionsOf = (member: MemberNode): readonly Mention[] => [
-    ...mentionsIn(remainingRanges(rangeOf(member), outgoing), classes),
+    ...mentionsIn(keptRanges(member, outgoing, omitted), classes),
     ...(isWrapped(member, role, sources) ? [{ name: undefined, node: member, isSuper: false }] : []),
   ];
   const named = ({ name }: Pick<Mention, "name">): readonly MemberNode[] =>
@@ -107,7 +134,7 @@ export function selectCode(
   for (const name of unstoredFields(role, work, isAccessed)) used.delete(name);
 
   const constructors = all.filter(ts.isConstructorDeclaration);
-  const hasStatements = constructors.some(({ body }) => (body?.statements.length ?? 0) > 0);
+  const hasStatements = constructors.some(({ body }) => body?.statements.some((statement) => !isAbsent(statement)));
   // The timers of a constructor are known by their order, so a component that runs one keeps all initialisation.
   const starting = component.handlers.some(isInitialTimer)
     ? all.filter((member) => isField(member) || ts.isConstructorDeclaration(member))
@@ -158,7 +185,7 @@ export function selectCode(
   assertInRanges(outgoing, [...[...members].map(rangeOf), ...incoming]);
   const mentions = [...inSlices, ...[...members].flatMap(mentionsOf)];
   const mentioned = new Set(mentions.flatMap(named).flatMap((member) => nameOf(member) ?? []));
-  return { classes, members, used, mentioned, outgoing, incoming };
+  return { classes, members, used, mentioned, outgoing, incoming, omitted };
 }
 
 /** A component imports the `EventEmitter` that its service extends. */
@@ -271,6 +298,7 @@ function writtenMentions(ranges: readonly Range[], classes: readonly ts.Node[]):
     const isSuper = self.kind === ts.SyntaxKind.SuperKeyword;
     const { parent } = self;
     if (isSuper && ts.isCallExpression(parent)) return [];
+    if (isBoundReceiver(self)) return [];
     if (ts.isPropertyAccessExpression(parent)) return [{ name: parent.name.text, node: parent, isSuper }];
     if (ts.isQualifiedName(parent)) return [{ name: parent.right.text, node: parent, isSuper }];
     if (ts.isElementAccessExpression(parent) && ts.isStringLiteralLike(parent.argumentExpression))

@@ -229,6 +229,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
       ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
       ...printDraw(lookUp(component.partitioning?.draws, name), names),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader, upstream)}`]),
+      ...(component.awaits === undefined ? [] : [`awaits: ${JSON.stringify(component.awaits)}`]),
       ...printReplicated(role, component, name),
       ...printBorrows(component, name, names),
     ]);
@@ -273,6 +274,7 @@ function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[
   const waiting = shape.wakes.map((entry) => printAwaitedEntry(entry, reader));
   return [
     "internal: true",
+    ...(shape.forward.callers === undefined ? [] : [`stage: ${JSON.stringify(shape.forward.handler)}`]),
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
     ...(shape.forward.commutes === undefined ? [] : ["commutes: true"]),
     ...(shape.forward.yields === undefined ? [] : ["yields: true"]),

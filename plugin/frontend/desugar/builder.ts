@@ -23,6 +23,7 @@ export interface Unit {
   readonly mentions: Mentions;
   readonly roles: readonly ts.Node[];
   readonly emitters: readonly ts.Node[];
+  readonly omitted: ReadonlySet<ts.Node>;
   readonly span: (node: ts.Node) => Span;
   readonly expression: (b: Builder, node: ts.Expression) => Temp;
   readonly defineClass: (b: Builder, node: ts.ClassLikeDeclaration) => Temp;

@@ -91,7 +91,7 @@ function membersOf(b: Builder, node: ts.ClassLikeDeclaration): readonly ts.Class
     const isBareField = ts.isPropertyDeclaration(member) && !member.initializer && !ts.isPrivateIdentifier(member.name);
     return isBareField && !definesFields(b);
   };
-  return node.members.filter((member) => !isErased(member) && !isOnlyType(member));
+  return node.members.filter((member) => !isErased(member) && !isOnlyType(member) && !b.unit.omitted.has(member));
 }
 
 /** The computed name of a field is evaluated once, with the class. */

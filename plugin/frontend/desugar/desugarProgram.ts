@@ -41,6 +41,7 @@ export interface Desugared extends IrProgram {
  * @param root The absolute path of the project, to which the files of spans are relative.
  * @param roles The classes of the roles and components.
  * @param emitters The classes through which services with events extend `EventEmitter`. They get its model as a base.
+ * @param omitted The fields, and the statements of constructors, that count as absent.
  */
 export function desugarProgram(
   program: ts.Program,
@@ -48,11 +49,12 @@ export function desugarProgram(
   root: string,
   roles: readonly ts.Node[] = [],
   emitters: readonly ts.Node[] = [],
+  omitted: readonly ts.Node[] = [],
 ): Desugared {
   const pathOf = memoise((file: ts.SourceFile) => relativePath(root, file.fileName));
   const bindings = new Bindings(program, pathOf, false);
   const nodes = new Map<Span, ts.Node>();
-  const unit = createUnit(bindings, nodes, roles, emitters);
+  const unit = createUnit(bindings, nodes, roles, emitters, omitted);
   const { files, cyclic } = evaluationOrder(program, entries);
   const linked = cyclic ? files : [];
   const module = memoise((file: ts.SourceFile) =>
@@ -100,10 +102,12 @@ function createUnit(
   nodes: Map<Span, ts.Node>,
   roles: readonly ts.Node[] = [],
   emitters: readonly ts.Node[] = [],
+  omitted: readonly ts.Node[] = [],
 ): Unit {
   const unit: Unit = {
     roles,
     emitters,
+    omitted: new Set(omitted),
     bindings,
     mentions: new Mentions(bindings),
     expression,

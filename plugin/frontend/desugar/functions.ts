@@ -124,6 +124,9 @@ export function functionBody(b: Builder, node: ts.FunctionLikeDeclaration): Temp
   const parameters = parameterSlots(b, node);
   const vars = [...varSlots(b, node)].filter((slot) => !parameters.includes(slot));
   hoistVars(b, body, vars);
-  statements(b, body.statements);
+  statements(
+    b,
+    body.statements.filter((statement) => !b.unit.omitted.has(statement)),
+  );
   return undefined;
 }

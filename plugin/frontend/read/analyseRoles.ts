@@ -14,6 +14,7 @@ import type {
   Precision,
   Recording,
   RoleDeclaration,
+  StageDeclaration,
   Coverage,
 } from "../../core/declarations.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
@@ -29,7 +30,7 @@ import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { parameterNames } from "../types/parameterNames.ts";
-import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
+import { analysedRoles, type DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf, startOfFile } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
@@ -46,7 +47,8 @@ import { isPartitionedService, requestedChange } from "./requestedChange.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { entryClasses, isolatedFields } from "./readIsolated.ts";
 import { durableFields, fieldDeclarations, timerNames } from "./readFields.ts";
-import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
+import type { HandlerMethod } from "./readHandlers.ts";
+import { analysedMethods, stageComponents, stageMethods, type StageComponent } from "./readStages.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
 import { hasUncheckedResult } from "../types/uncheckedResult.ts";
@@ -74,6 +76,10 @@ export interface Subject {
   readonly emits?: boolean | undefined;
   /** The fields whose entries are isolated. @defaultValue none */
   readonly isolated?: readonly string[] | undefined;
+  /** @defaultValue none */
+  readonly stageComponents?: readonly StageComponent[];
+  /** The fields, and the statements of constructors, that count as absent. @defaultValue none */
+  readonly absent?: readonly ts.Node[];
 }
 
 export interface ProjectAnalysis extends Coverage {
@@ -86,7 +92,8 @@ export interface ProjectAnalysis extends Coverage {
   ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
-  constants(compared: readonly Span[]): readonly UsedConstant[];
+  /** @param further The constants that another analysis of the same program has found. */
+  constants(compared: readonly Span[], further?: readonly UsedConstant[]): readonly UsedConstant[];
   /** Tests whether the application can influence a constant, through its data or the environment. */
   dependsOnApplication(constant: UsedConstant): boolean;
   /** Lists the code that has created the constants of which the application can get hold. */
@@ -122,12 +129,12 @@ export function analyseProject(
   const isTooCoarse = precision === "precise" && known?.hasSummaries === true;
   if (known !== undefined && !isTooCoarse) return known;
   const servers = analysedRoles(open).filter(({ external }) => !external);
+  const isRewritten = (role: DecoratedClass): boolean => ["stages", "rewrite"].includes(requestedChange(open, role));
   // The proofs of a rewritten role may use what any other role sends, or does to the modules.
-  const needsEffects = precision !== "automatic" || servers.some((role) => requestedChange(open, role) === "rewrite");
+  const needsEffects = precision !== "automatic" || servers.some(isRewritten);
   const precisionOf = (role: (typeof servers)[number]): Precision => {
-    const isRewritten = requestedChange(open, role) === "rewrite";
-    // The types alone refuse this plan (RVN122), which an order book of 2,000 lines would wait a minute for.
-    if (isRewritten) return findForeignFields(open, role).length > 0 ? "optional" : precision;
+    // The types alone make the role opaque, which an order book of 2,000 lines would wait a minute for.
+    if (isRewritten(role)) return findForeignFields(open, role).length > 0 ? "optional" : precision;
     // Only the analysis can tell whether durable objects must be frozen.
     if (durableObjects(open, role.node).length > 0) return precision;
     const allowsOnlyFront = servers.length === 1 && findForeignFields(open, role).length > 0;
@@ -136,7 +143,8 @@ export function analyseProject(
   };
   const subjects = servers.map((declaration): Subject => ({
     ...declaration,
-    methods: handlerMethods(declaration, open.root),
+    methods: analysedMethods(open, declaration),
+    stageComponents: stageComponents(open, declaration),
     isolated: isolatedFields(open, declaration),
     precision: precisionOf(declaration),
     emits: hasEvents(open, declaration),
@@ -154,13 +162,20 @@ export function analyseProject(
 export function reuseAnalysis(original: OpenProject, edited: OpenProject): void {
   const known = analyses.get(original);
   if (known === undefined || known.dependsOnPlan || hasFunctions(edited.plan)) return;
-  if (isolationIn(original) !== isolationIn(edited)) return;
+  if (boundariesIn(original) !== boundariesIn(edited)) return;
   if (edited.sources.every(({ compilerNode }, i) => compilerNode === original.sources[i]?.compilerNode))
     analyses.set(edited, known);
 }
 
-function isolationIn(open: OpenProject): string {
-  return JSON.stringify(analysedRoles(open).map((role) => isolatedFields(open, role)));
+/** Describes the options of a plan on which the analysis depends. */
+function boundariesIn(open: OpenProject): string {
+  const namesIn = ({ name, methods }: StageComponent): readonly string[] => [
+    name,
+    ...methods.map(({ method }) => method.getName()),
+  ];
+  return JSON.stringify(
+    analysedRoles(open).map((role) => [isolatedFields(open, role), stageComponents(open, role).map(namesIn)]),
+  );
 }
 
 function hasFunctions(plan: OpenProject["plan"]): boolean {
@@ -192,6 +207,7 @@ export function analyseClasses(
     root,
     subjects.map(({ node }) => node.compilerNode),
     subjects.flatMap(({ node, emits }) => (emits === true ? (emitterSubclassOf(node)?.compilerNode ?? []) : [])),
+    subjects.flatMap(({ absent = [] }) => absent),
   );
   const own = classesOf(open);
   const signatures = readSignatures(open);
@@ -201,13 +217,14 @@ export function analyseClasses(
   const sole = roles.length === externals.size + 1 ? roles.find(({ external }) => !external) : undefined;
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {
     const name = method.getName();
-    const parameters = trigger.kind === "message" ? parameterNames(owner, name) : undefined;
+    const hasPayload = trigger.kind === "message" || trigger.kind === "stage";
+    const parameters = hasPayload ? parameterNames(owner, name) : undefined;
     const from = trigger.kind === "message" && parameters === undefined ? method.getParameters()[1] : undefined;
     const senders = from === undefined ? [] : rolesOf(from.getType());
-    const payload = trigger.kind === "message" ? describePayload(owner, name, checker, describe) : undefined;
+    const payload = hasPayload ? describePayload(owner, name, checker, describe) : undefined;
     const input = trigger.kind === "after" ? trigger.timer : payload;
     const open = senders.length === 0 || !senders.every((sender) => externals.has(sender));
-    const server = senders.length === 0 ? sole : undefined;
+    const server = senders.length === 0 && trigger.kind !== "stage" ? sole : undefined;
     return {
       name,
       span: spanOf(method.getNameNode(), root),
@@ -251,7 +268,20 @@ export function analyseClasses(
       omitted,
       takesHandles,
       isolated = [],
+      absent = [],
     } = subject;
+    const componentOf = (method: MethodDeclaration): string | undefined =>
+      subject.stageComponents?.find((moved) => moved.methods.some((own) => own.method === method))?.name;
+    const stages = stageMethods(node).map((method): readonly [string, StageDeclaration] => [
+      method.getName(),
+      {
+        role: name,
+        span: spanOf(method, root),
+        parameters: parameterNames(node, method.getName()) ?? [],
+        input: describePayload(node, method.getName(), checker, describe) ?? { kind: "unknown" },
+        component: componentOf(method),
+      },
+    ]);
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const [signature] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     // The runtime validates the arguments against one signature, which says nothing about the other overloads.
@@ -285,18 +315,27 @@ export function analyseClasses(
       ...(takesHandles === true && { takesHandles }),
       ...(state && { state, runs: variants ?? [] }),
       hasRest: isOverload || listed.length < parameters.length,
-      fields: fieldDeclarations(node).map((field) => {
-        const type = memberType(node.compilerNode, field.getName(), checker);
-        return {
-          name: field.getName(),
-          schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
-          timers: () => timerNames(field),
-          isData: () => type !== undefined && !holdsCode(checker, type, true),
-          isDurable: durable.has(field.getName()),
-          classes: listedClasses(field, checker),
-        };
+      fields: fieldDeclarations(node)
+        .filter((field) => !absent.includes(field.compilerNode))
+        .map((field) => {
+          const type = memberType(node.compilerNode, field.getName(), checker);
+          return {
+            name: field.getName(),
+            schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
+            timers: () => timerNames(field),
+            isData: () => type !== undefined && !holdsCode(checker, type, true),
+            isDurable: durable.has(field.getName()),
+            classes: listedClasses(field, checker),
+          };
+        }),
+      ...(stages.length > 0 && { stages: new Map(stages) }),
+      handlers: methods.flatMap((method) => {
+        const component = componentOf(method.method);
+        return withVariants(
+          { ...declareHandler(node, method), ...(component !== undefined && { component }) },
+          variants,
+        );
       }),
-      handlers: methods.flatMap((method) => withVariants(declareHandler(node, method), variants)),
     };
   }
 
@@ -426,7 +465,7 @@ export function analyseClasses(
     printedFunctions: analysis.printedFunctions,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
-    constants: (compared) => topLevel.locate(analysis.constants, compared),
+    constants: (compared, further = []) => topLevel.locate([...analysis.constants, ...further], compared),
     dependsOnApplication: ({ slot }) => analysis.dependsOnApplication(slot),
     exportedConstants: () => analysis.exportedConstants(),
     loading: analysis.loading,

@@ -24,18 +24,19 @@ export function isolatedFields(open: OpenProject, role: DecoratedClass): readonl
 
 /** Lists the options of all components in the plan of a role, or those of its `@Service`. */
 export function optionsOf({ plan }: OpenProject, role: DecoratedClass): readonly NamedValue[] {
-  const components = role.isService ? role.decorator.node.getArguments() : componentsOf(plan, role);
+  const components = role.isService
+    ? role.decorator.node.getArguments()
+    : componentsOf(plan, role).map(({ value }) => value);
   return components.flatMap(propertiesIn);
 }
 
-/** Lists the values of the components in the plan of a role. */
-export function componentsOf(plan: OpenProject["plan"], role: DecoratedClass): readonly Node[] {
+/** Lists the components in the plan of a role. */
+export function componentsOf(plan: OpenProject["plan"], role: DecoratedClass): readonly NamedValue[] {
   const exported = plan?.getExportAssignment((assignment) => !assignment.isExportEquals());
   return (exported?.getDescendantsOfKind(SyntaxKind.CallExpression) ?? [])
     .filter((call) => isPlanOf(call, role))
     .flatMap((call) => call.getArguments().slice(1, 2))
-    .flatMap(propertiesIn)
-    .map(({ value }) => value);
+    .flatMap(propertiesIn);
 }
 
 function isPlanOf(call: CallExpression, role: DecoratedClass): boolean {
@@ -45,7 +46,7 @@ function isPlanOf(call: CallExpression, role: DecoratedClass): boolean {
   return symbolOf(name)?.getDeclarations().includes(role.node) === true;
 }
 
-function propertiesIn(object: Node): readonly NamedValue[] {
+export function propertiesIn(object: Node): readonly NamedValue[] {
   return propertiesOf(object, "", () => undefined) ?? [];
 }
 

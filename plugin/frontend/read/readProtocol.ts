@@ -36,6 +36,9 @@ import { readPorts } from "./readPorts.ts";
 import { readCallGraph } from "../ahead/readCallGraph.ts";
 import { suggestPredictors } from "../ahead/suggestPredictors.ts";
 import { readPureInputs } from "../ahead/readPureInputs.ts";
+import { analyseEncapsulated, withEncapsulated } from "./analyseEncapsulated.ts";
+import { encapsulationsOf } from "./encapsulation.ts";
+import { analysedMethods, stageMethods } from "./readStages.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
@@ -46,7 +49,7 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
   const graph = readCallGraph(open);
   const roleClasses = declarations.map(({ node }) => node.compilerNode);
   const roles = declarations.map((declaration): Role => {
-    const role = readRole(declaration, open, analyseProject(open, options));
+    const role = readEncapsulatedRole(declaration, open, analyseProject(open, options));
     if (graph === undefined || role.external) return role;
     const methods = handlerMethods(declaration, open.root)
       .filter(({ trigger }) => trigger.kind === "message")
@@ -62,6 +65,19 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
     modules: [...files].map((file) => readModule(file, open.root)),
     ...(helpers.length > 0 && { helperTexts: helpers.map(({ text }) => text) }),
   };
+}
+
+/** Reads a role. If it is opaque, the components with stages that it encapsulates are analysed without the rest. */
+function readEncapsulatedRole(declaration: DecoratedClass, open: OpenProject, analysis: ProjectAnalysis): Role {
+  const role = readRole(declaration, open, analysis);
+  const encapsulations = encapsulationsOf(open, declaration);
+  if (encapsulations.length === 0) return role;
+  const isOpaque = [role, ...role.handlers.flatMap(({ body }) => body ?? [])].some(({ opaque }) => opaque.length > 0);
+  const alone = (isOpaque ? analyseEncapsulated(open, declaration) : []).map(({ encapsulation, analysis: own }) => ({
+    encapsulation,
+    role: readRole(declaration, open, own),
+  }));
+  return withEncapsulated({ ...role, encapsulations: encapsulations.map(({ encapsulation }) => encapsulation) }, alone);
 }
 
 function readRole(declaration: DecoratedClass, open: OpenProject, analysis: ProjectAnalysis): Role {
@@ -118,7 +134,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     };
   }
 
-  const methods = handlerMethods(declaration, root);
+  const methods = analysedMethods(open, declaration);
 
   function cachedColumns(method: MethodDeclaration, variant?: Handler["variant"]): readonly Column[] {
     const read = (): readonly Column[] => readColumns(open, owner, method, variant);
@@ -150,7 +166,8 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     { method, trigger }: HandlerMethod,
     { name, variant }: Pick<Handler, "name" | "variant">,
   ): Handler {
-    const names = trigger.kind === "message" ? parameterNames(owner, method.getName()) : undefined;
+    const hasPayload = trigger.kind === "message" || trigger.kind === "stage";
+    const names = hasPayload ? parameterNames(owner, method.getName()) : undefined;
     const [payload, from] = trigger.kind === "message" && names === undefined ? method.getParameters() : [];
     const result = analysed?.handlers.get(name);
     const used = members.filter((member) => member.name === method.getName()).flatMap(({ uses }) => uses);
@@ -188,6 +205,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
   }
 
   const fields = fieldDeclarations(owner).flatMap((field) => readFields(field));
+  const stages = stageMethods(owner).map((method) => method.getName());
   const declared = new Set([...members, ...fields].map(({ name }) => name));
   const computedAhead = readComputedAhead(open, declaration);
   const foreignState = foreignFields(open, declaration);
@@ -211,6 +229,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
       ...(analysed?.timers.map(readTimer) ?? []),
     ],
     members,
+    ...(stages.length > 0 && { stages }),
     ...(undeclared.length > 0 && { undeclared }),
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,

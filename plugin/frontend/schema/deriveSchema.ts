@@ -90,6 +90,11 @@ export function deriveSchema(
     return Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(role, handler)]));
   };
 
+  const parametersOf = (role: Role, stage: string): readonly NamedSchema[] => {
+    const payload = payloadOf(role.name, stage);
+    return payload?.kind === "object" ? payload.properties : [];
+  };
+
   const listFrozen = (role: Role): readonly string[] => {
     const mutable = mutableDurableFields(open, role);
     return durableMembers(role)
@@ -144,6 +149,7 @@ export function deriveSchema(
       ...(mayHoldForeignObjects(open, role, declaration) && { foreign: true }),
       ...(needsDefaults === true && { needsDefaults }),
       handlers: describeHandlers(role),
+      ...(role.stages && { stages: Object.fromEntries(role.stages.map((name) => [name, parametersOf(role, name)])) }),
     };
   };
 

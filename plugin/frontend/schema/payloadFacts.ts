@@ -11,7 +11,7 @@ export function payloadFacts(protocol: Protocol, reliance: Reliance | undefined)
     .filter(({ external }) => !external)
     .flatMap((role) =>
       role.handlers
-        .filter(({ trigger }) => trigger.kind === "message")
+        .filter(({ trigger }) => trigger.kind === "message" || trigger.kind === "stage")
         .map(messageOf)
         .map((message) => [`${role.name}.${message}`, factsOf(role, message, reliance)] as const),
     );

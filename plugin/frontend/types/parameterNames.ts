@@ -7,7 +7,7 @@ import { isParameterName } from "../../../decorators/markers.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import type { Literal } from "../syntax/literalOf.ts";
 import { isObjectLike } from "../syntax/plainData.ts";
-import { optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
+import { decoratorOf, optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { roleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { isScalar } from "./typeKinds.ts";
@@ -15,11 +15,12 @@ import { isScalar } from "./typeKinds.ts";
 /**
  * Returns the properties of the payload that a handler takes as its arguments, or undefined if it takes the whole
  * payload. These are the names that its decorator must list. RVN112 reports any other list, so a wrong one causes no
- * further diagnostics.
+ * further diagnostics. A stage always takes separate arguments.
  */
 export function parameterNames(role: ClassDeclaration, handler: string): readonly string[] | undefined {
   const methods = lineageOf(role).classes.flatMap((node) => node.getInstanceMethod(handler) ?? []);
   for (const method of methods) {
+    if (decoratorOf(method, "Stage") !== undefined) return namesFor(method, []);
     const trigger = rivenDecorators(method).find(({ name }) => name === "On" || name === "Ask");
     if (trigger === undefined) continue;
     const listed = listedParameters(trigger);

@@ -33,6 +33,7 @@ import { validateTimers } from "./checks/validateTimers.ts";
 import { validateTypes } from "./checks/validateTypes.ts";
 import { validateValues } from "./checks/validateValues.ts";
 import { validateInstances } from "./checks/validateInstances.ts";
+import { validateStages } from "./checks/validateStages.ts";
 
 const validators: readonly LanguageCheck[] = [
   validateTypes,
@@ -42,6 +43,7 @@ const validators: readonly LanguageCheck[] = [
   validateDecorators,
   validateMembers,
   validateHandlers,
+  validateStages,
   validateTimers,
   validateAssumptions,
   validateAsync,
@@ -74,7 +76,7 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
  * plain service decides about a foreign base (RVN138).
  */
 export function validateDeclarations(open: OpenProject): readonly Diagnostic[] {
-  const checks = [validateTypes, validateRoles, validateServices, validateDecorators, validateHandlers];
+  const checks = [validateTypes, validateRoles, validateServices, validateDecorators, validateHandlers, validateStages];
   return runChecks(open, checks).filter(({ code }) => code !== "RVN138");
 }
 

@@ -22,6 +22,7 @@
  * - A **follower** receives ordered forwards, or is partitioned and receives the acknowledged forwards of a single
  *   instance. It has one sender and forwards no state. No output of a component that is connected to it leads to one of
  *   its direct inputs.
+ *   The direct inputs of a follower with stages need no such condition, because they wait for its forwards (`stages.ts`).
  * - A **collector** receives the unordered forwards of monotonic or hand-over decoupling. It forwards no state.
  *
  * If a hub or follower merges several sources, each activation forwards to it at most once. If several instances send
@@ -162,7 +163,7 @@ function findRevealer(
 ): Fault | undefined {
   const { from, to, forward } = edge;
   const third = connected(to, edges).filter((component) => component !== from && component !== to);
-  if (third.length === 0) return undefined;
+  if (third.length === 0 || to.awaits !== undefined) return undefined;
   const flow = inferMessageFlow(protocol);
   const revealer = [...third, from].find(
     (component) => findPath(flow, role, outputsOf(role, edges, component), to.handlers) !== undefined,
@@ -192,6 +193,7 @@ function findInterleaving(
   { from, to, forward }: ChannelEdge,
 ): Fault | undefined {
   const { handler } = forward;
+  if (to.awaits !== undefined) return undefined;
   const { trigger, body } = findHandler(role, handler) ?? {};
   const mergesPartitions = from.partitioning !== undefined && to.partitioning === undefined;
   const hasRivals = mergesPartitions || edges.some((other) => other.to === to && other.from !== from);

@@ -109,11 +109,12 @@ function preservesOrder(
   { from: sender, to: receiver, forward }: ChannelEdge,
 ): boolean {
   if ([sender, receiver].some(({ partitioning }) => partitioning?.replication !== undefined)) return false;
+  if (forward.callers !== undefined && sender.partitioning !== undefined) return false;
   if (forward.channel === "reliable") return true;
   const isAcknowledged = forward.channel === "acknowledged";
   const [from, to] = [sender.partitioning, receiver.partitioning];
   if (to === undefined) return from === undefined || isAcknowledged;
-  const mayComeEarly = hasCausedInput(protocol, role, sender, receiver);
+  const mayComeEarly = receiver.awaits === undefined && hasCausedInput(protocol, role, sender, receiver);
   if (from === undefined) return !mayComeEarly;
   const keys = [lookUp(from.keys, forward.handler), lookUp(to.keys, forward.name)];
   return isSameKey(keys[0], keys[1]) && (isAcknowledged || !mayComeEarly);

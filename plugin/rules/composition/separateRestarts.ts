@@ -101,6 +101,7 @@ function findSharedTrigger({ name, nameSpan: span, trigger }: Handler): readonly
   switch (trigger.kind) {
     case "after":
     case "recover":
+    case "stage":
       return [];
     case "message": {
       const scenario =

@@ -75,6 +75,10 @@ export interface HandlerRoute {
   readonly above?: (payload: never) => Bound;
   /** Parks the message while the components `from` may have forwarded an entry of `field` for the key. */
   readonly parks?: { readonly field: string; readonly key: KeyFunction; readonly from: readonly string[] };
+  /** Parks every message until the forwards that this other component has committed so far have been applied. */
+  readonly awaits?: string;
+  /** For the forward of a stage, the name of that method. The stage may change its copy of the arguments. */
+  readonly stage?: string;
   /** Present when every partition handles the message, which then enters at the component's coordinator. */
   readonly replicated?: ReplicatedRoute;
   /**

@@ -27,6 +27,7 @@ import { isolatedFields } from "../../read/readIsolated.ts";
 import { isBound, isKeptInstance, mayBeForeign, notVolatile } from "../../read/foreignState.ts";
 import { requestedChange } from "../../read/requestedChange.ts";
 import { declaredFields } from "../../read/readFields.ts";
+import { stageMethods } from "../../read/readStages.ts";
 
 /**
  * Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175).
@@ -82,11 +83,13 @@ function checkPayloadTypes(
   tested: readonly string[],
   { ask, report, checker }: Check,
 ): void {
-  const values = messages.flatMap((method) => {
+  const values = [...messages, ...stageMethods(role.node)].flatMap((method) => {
     const isListed = parameterNames(role.node, method.getName()) !== undefined;
     // RVN112 reports a sender in the place of the payload.
     const payloads = (isListed ? parametersOf(method) : method.getParameters().slice(0, 1)).filter(
-      (payload) => ask(payload, "is a Ref", () => (isRef(payload.getType()) ? payload : undefined)) === undefined,
+      (payload) =>
+        !messages.includes(method) ||
+        ask(payload, "is a Ref", () => (isRef(payload.getType()) ? payload : undefined)) === undefined,
     );
     const isData = (payload: ParameterDeclaration): boolean =>
       !role.isService || handleOf(payload.getType().compilerType, checker) === undefined;

@@ -47,7 +47,7 @@ export class HostChannels implements Channels {
   constructor(options: HostChannelsOptions) {
     const { instance, role, emit, onAcknowledged = () => undefined } = options;
     this.#options = options;
-    this.#mayPark = [...options.role.handlers.values()].some(({ parks }) => parks !== undefined);
+    this.#mayPark = [...options.role.handlers.values()].some(({ parks, awaits }) => (parks ?? awaits) !== undefined);
     this.#watermarks = new Watermarks(options.role, instance);
     this.#intake = new FragmentIntake(options);
     this.#output = new ChannelOutput(emit, onAcknowledged);
@@ -116,7 +116,11 @@ export class HostChannels implements Channels {
   #hasEntryOrPark(message: Message): boolean {
     if (!this.#mayPark) return true;
     const { role, counters, peek, keep } = this.#options;
-    const parks = role.handlers.get(message.handler)?.parks;
+    const { parks, awaits } = role.handlers.get(message.handler) ?? {};
+    if (awaits !== undefined) {
+      this.#parking.queue(keep?.(message) ?? message, weigh(message));
+      return false;
+    }
     if (parks === undefined || message.stream !== undefined) return true;
     const found = tryKeyOf(parks.key, message);
     if (found === undefined) return true; // the activation will fail and report the error
@@ -157,14 +161,14 @@ export class HostChannels implements Channels {
   }
 
   /**
-   * Returns the messages that have waited in vain. They bypass the queue of a barrier, after which they would be parked
+   * Returns the messages whose watermark has passed. They bypass the queue of a barrier, after which they would be parked
    * again, and leave one at a time, because that queue may freeze the partition after any delivery.
    */
   #takeExpired(): readonly Message[] {
-    const { gate, counters } = this.#options;
+    const { role, gate, counters } = this.#options;
     if (gate?.isStopped === true) return [];
     const expired = this.#parking.expire(this.#watermarks.cleared, gate === undefined ? Infinity : 1);
-    counters.parkedInVain += expired.length;
+    for (const { handler } of expired) if (role.handlers.get(handler)?.parks !== undefined) counters.parkedInVain++;
     return expired;
   }
 

@@ -54,6 +54,12 @@ export class Parking<M> {
     this.#queues.set(entry, (this.#queues.get(entry) ?? new Set<Parked<M>>()).add(parked));
   }
 
+  /** Parks a message that no entry wakes. It waits for its watermark. */
+  queue(message: M, bytes: number): void {
+    this.bytes += bytes;
+    this.#messages.add({ message, entry: "", ticket: ++this.#tickets, bytes });
+  }
+
   /** Removes and returns at most `most` messages whose tickets are up to `cleared`, in arrival order. */
   expire(cleared: number, most: number): readonly M[] {
     if (cleared <= this.#expired) return [];

@@ -1,7 +1,7 @@
 /**
  * Decides when a parked message has waited long enough. Parked messages take consecutive tickets. Their instance sends
  * its latest ticket to every upstream instance, which returns it as a *watermark*, behind the forwards that it has
- * committed to the stream. Once that has been handled, no activation that preceded the message can create its entry.
+ * committed to the stream. Once that has been handled, no activation that preceded the message has a forward in flight.
  *
  * One request per stream is open at a time, and the next covers all messages that were parked meanwhile.
  */
@@ -10,7 +10,7 @@ import type { DeployedRole } from "../../../system/deployment.ts";
 import type { DeployedInstance } from "../../../wire/address.ts";
 import type { ChannelReport } from "./channelReports.ts";
 
-/** A stream whose forwards may create entries. */
+/** A stream for whose forwards messages may wait. */
 interface Feed {
   readonly channel: InternalChannel;
   readonly sibling: DeployedInstance;
@@ -25,8 +25,9 @@ export class Watermarks {
 
   constructor({ components, handlers, instances }: DeployedRole, instance: DeployedInstance) {
     const own = [...handlers.values()].filter(({ component }) => components[component]?.name === instance.component);
-    const upstream = new Set(own.flatMap(({ parks }) => parks?.from ?? []));
-    const channels = new Set(own.flatMap(({ wakes, channel }) => (wakes && channel) ?? []));
+    const upstream = new Set(own.flatMap(({ parks, awaits }) => parks?.from ?? awaits ?? []));
+    const awaitsAll = own.some(({ awaits }) => awaits !== undefined);
+    const channels = new Set(own.flatMap(({ wakes, channel }) => ((wakes ?? awaitsAll) ? (channel ?? []) : [])));
     const senders = (instances.get(instance.id) ?? []).flat().filter(({ component }) => upstream.has(component));
     this.#feeds = senders.flatMap((sibling) =>
       [...channels].map((channel) => ({ channel, sibling, asked: 0, cleared: 0 })),

@@ -1,0 +1,93 @@
+import { compileProject } from "../../../../plugin/pipeline.ts";
+import { verifySystem } from "../../../../tools/verify/index.ts";
+import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
+import { codesOf, expectCaught, expectVerified, headlinesOf, serverFixture } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
+
+const PLAN = '{ executor: { moves: ["apply"] } }';
+const PUT = "@On() put(m: { key: string }, from: Ref<Client>): void { this.apply(m.key, from.id); }";
+const COUNT = `@Stage() private apply(key: string, client: string): void {
+  this.clients.at(client).got({ text: String(this.keys.add(key).size) });
+}`;
+const KEYS = "private readonly keys = new Set<string>();";
+
+it("needs the wait of a read for the calls that are in flight", async () => {
+  const fixture = readFixture("stage-with-reads");
+  const files = checkFixture(fixture).files.map((file) => ({
+    ...file,
+    text: file.text.replace(/awaits: "main",?/, ""),
+  }));
+  expect(verifySystem({ ...(await loadBoth(fixture, { files })), seeds: 200 }).violations).not.toEqual([]);
+});
+
+it.each([
+  ["@Stage() private apply(n: number): number { return n; }", "return a value"],
+  ["@Stage() private async apply(n: number): Promise<void> { await n; }", "be `async`"],
+  ["@Stage() private apply({ n }: { n: number }): void { void n; }", "have this parameter"],
+  ["@Stage() private apply(...all: number[]): void { void all; }", "have this parameter"],
+  ["@Stage() private static apply(): void {}", "be declared in this way"],
+  ["constructor() { this.apply(); } @Stage() private apply(): void {}", "be called by a constructor"],
+])("refuses the declaration %s", (stage, what) => {
+  expect(headlinesOf(`@On() put(m: { n: number }): void { void m; } ${stage}`, "{}")).toContain(
+    `the stage \`apply\` cannot ${what}`,
+  );
+});
+
+it("refuses a parameter that is not plain data", () => {
+  const stage = "@Stage() private apply(done: () => void): void { done(); }";
+  expect(codesOf(`@On() put(m: { n: number }): void { this.apply(() => void m); } ${stage}`, PLAN)).not.toEqual([]);
+});
+
+it("fails a call with arguments of the wrong type in the same way with and without the plan", () =>
+  expectVerified(
+    `${KEYS} ${COUNT}
+    @On() put(m: { key: string; n: number }, from: Ref<Client>): void {
+      this.apply([m.key][m.n % 2] as string, from.id);
+      from.got({ text: "after" });
+    }`,
+    PLAN,
+  ));
+
+it("does not let the caller change what a stage has stored", () =>
+  expectVerified(
+    `private readonly lists: string[][] = [];
+    private readonly batch: string[] = [];
+    @On() put(m: { key: string }, from: Ref<Client>): void { this.batch.push(m.key); this.apply(this.batch, from.id); }
+    @Stage() private apply(keys: string[], client: string): void {
+      this.lists.push(keys);
+      this.clients.at(client).got({ text: this.lists.join("|") });
+    }`,
+    PLAN,
+  ));
+
+describe("with opaque callers", () => {
+  const opaque = (before: string): string =>
+    `@On() put(m: { key: string }, from: Ref<Client>): void {
+      Reflect.apply(() => { ${before} this.apply(m.key, from.id); }, undefined, []);
+    }`;
+
+  it("moves a stage whose fields nothing else mentions", () => expectVerified(`${KEYS} ${COUNT} ${opaque("")}`, PLAN));
+
+  it("refuses a stage whose field they mention", () =>
+    expectCaught(`${KEYS} ${COUNT} ${opaque("this.keys.clear();")}`, PLAN));
+
+  it("has the runtime freeze a constant of the module that the stage reads", () => {
+    const members = `${COUNT.replace("this.keys.add(key)", "shared")} ${opaque("shared.add(m.key);")}`;
+    const { files } = checkFixture(serverFixture(members, PLAN, "export const shared = new Set<string>();"));
+    expect(files.find(({ path }) => path.endsWith("constants.ts"))?.text).toContain("shared");
+  });
+
+  it("refuses a stage whose field starts as an object of the module", () => {
+    const members = `private readonly keys = shared; ${COUNT} ${opaque("shared.clear();")}`;
+    expect(codesOf(members, PLAN, "const shared = new Set<string>();")).not.toEqual([]);
+  });
+});
+
+it("refuses a plan in which a client's read could overtake its message to a caller", () => {
+  const get =
+    "@On() get(m: { key: string }, from: Ref<Client>): void { from.got({ text: String(this.keys.has(m.key)) }); }";
+  const { files } = serverFixture(`${KEYS} ${COUNT} ${PUT} ${get}`, '{ executor: { moves: ["apply", "get"] } }');
+  expect(compileProject(openInMemory(files)).diagnostics.map(({ code }) => code)).toContain("RVN380");
+});

@@ -107,6 +107,7 @@ export { describeClaim } from "./rules/messageOrderRefusals.ts";
 export { UNORDERED } from "./model/requestedPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type HandlerFragment, describeFragments } from "./planner/describeFragments.ts";
+export { adviseLoopOverEntries } from "./planner/findLoans.ts";
 export { enumeratePlans, type Guide, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export {
@@ -114,6 +115,7 @@ export {
   type SharedField,
   sharedStateOf,
   columnsOfMessage,
+  countsVotes,
   mapsOf,
   type Sketch,
   sketchCollector,

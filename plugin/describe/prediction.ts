@@ -25,6 +25,13 @@ export interface Prediction {
   readonly oneAddress: boolean;
   readonly original: PredictedPlan;
   readonly best: PredictedPlan;
+  /** If no plan gains enough, the fastest legal one that the search found, as one call of `plan` for each role. */
+  readonly closest?: {
+    readonly speedup: number;
+    readonly machines: number;
+    readonly plans: readonly string[];
+    readonly needsUnordered: boolean;
+  };
   /** The plan in `riven.plan.ts`, if there is a legal one. */
   readonly existing: PredictedPlan | null;
   /** The priced speedup at each number of machines at which it rises. */
@@ -127,6 +134,8 @@ export interface BlockedStep {
 /** A fact that keeps the bottleneck in one process. There may be others. */
 export interface Limit {
   readonly message: string;
+  /** The edit that would remove it, if Riven knows one. */
+  readonly help?: string;
   /** Null if the fact comes from the profile, and not from a refusal. */
   readonly refusal: Diagnostic | null;
   readonly span: Span;

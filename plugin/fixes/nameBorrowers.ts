@@ -20,6 +20,6 @@ export function nameBorrowers(diagnostic: Diagnostic, context: FixContext): read
       ? addOption(context, role, component, `borrows: ${value}`)
       : { span: borrowsSpan, newText: value };
   if (edit === undefined) return [];
-  const title = `Let ${names(loans.map(({ handler }) => handler))} borrow, which pauses all partitions`;
+  const title = `Let ${names(loans.map(({ handler }) => handler))} borrow, which pauses all partitions and may be slower than no plan`;
   return [{ title, edits: [edit], addsAssumption: true }];
 }

@@ -3,6 +3,6 @@ export type { Component, Proof, Rewrite, RewrittenRole } from "./component.ts";
 export { isRewritten, rotates, runEverywhere } from "./component.ts";
 export type { Effect, SendEffect } from "./effect.ts";
 export { type Field, type Handler, type Protocol, type Role, effectsIn, findHandler } from "./protocol.ts";
-export { type Span, contains, isSpan, overlap, printPlace } from "./span.ts";
+export { type Span, contains, isSameSpan, isSpan, overlap, printPlace } from "./span.ts";
 export { messageOf, receiversOf } from "./variants.ts";
 export { type ComputedAhead, type Predictor, predictedFunctions } from "./predictor.ts";

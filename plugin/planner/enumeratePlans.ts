@@ -18,8 +18,8 @@ export interface Guide {
   readonly heat: Heat;
   /** Returns the share of a handler's messages that have the most frequent value of a column, from 0 to 1. */
   readonly skew: (handler: string, column: string) => number;
-  /** Tests whether the profile gives the share of a handler. No other handler is named in `borrows`. */
-  readonly isMeasured: (handler: string) => boolean;
+  /** Tests whether the profile tells how often a handler runs. No other handler is named in `borrows`. */
+  readonly hasKnownRate: (handler: string) => boolean;
   /** Estimates the load of the busiest process, given many machines. Only the order of the results matters. */
   readonly cost: (components: readonly Component[], only?: string) => number;
   /** The handlers that must stay in the main component, which must then stay unpartitioned. */
@@ -160,7 +160,7 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     .flatMap((handlerName) => findHandler(role, handlerName) ?? [])
     .filter(({ trigger }) => trigger.kind === "message");
   if (messages.length === 0) return undefined;
-  const measured = { borrows: handlers.filter(guide.isMeasured) };
+  const measured = { borrows: handlers.filter(guide.hasKnownRate) };
   const partitioned = (key: Key): Attempted => attempt(withKeys(trial, [[name, { ...measured, ...key }]]));
   const isUseful = (keyed: Trial): boolean => isLegal(keyed) && !borrowsForHotKey(role, keyed, name, guide.heat);
   const costOf = (keyed: Trial): number => (isUseful(keyed) ? guide.cost(keyed.components, name) : Infinity);

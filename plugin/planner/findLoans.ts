@@ -4,8 +4,17 @@ import { isError, type Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { BorrowingHandler } from "../model/component.ts";
 import { cached } from "../model/lookUp.ts";
 import { printLoan } from "../model/printLoan.ts";
-import { findRole, shapeOf, type Protocol, type Role } from "../model/protocol.ts";
+import {
+  effectsIn,
+  findHandler,
+  findRole,
+  shapeOf,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../model/protocol.ts";
 import { mayPause, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
+import type { Span } from "../model/span.ts";
 import { memoise } from "../model/term.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
@@ -67,7 +76,28 @@ export function describePrice(role: Role, { handler, loan, escalates, resemblesK
   const onDemand = collections.filter((field) => loan[field] === "on demand");
   if (whole.length > 0) sentences.push(`That copies all of ${names(whole)}.`);
   if (onDemand.length > 0) sentences.push(`That may copy all of ${names(onDemand)}.`);
-  return sentences.join(" ");
+  const loop = adviseLoopOverEntries(findHandler(role, handler));
+  return [...sentences, ...(loop === undefined ? [] : [loop.help])].join(" ");
+}
+
+/**
+ * Finds a deletion in a loop that counts through the keys, as in `for (; this.low < m.below; this.low++)`. Those keys
+ * lie on all partitions, whereas each partition can run a loop over the entries by itself.
+ */
+export function adviseLoopOverEntries(
+  handler: Handler | undefined,
+): { readonly span: Span; readonly help: string } | undefined {
+  const writes = effectsIn(handler).filter((effect) => effect.kind === "write");
+  const deletion = writes.find(
+    ({ operation, cell, iterations = [], loops = [] }) =>
+      operation === "delete" && cell.keys.length === 1 && iterations.length > loops.length,
+  );
+  if (deletion === undefined) return undefined;
+  const { field } = deletion.cell;
+  return {
+    span: deletion.span,
+    help: `Its loop counts through the keys of \`${field}\`. Loop over the entries instead, and test each key: every partition can then delete its own entries, without a loan.`,
+  };
 }
 
 function canGrow(role: Role, field: string): boolean {

@@ -3,11 +3,13 @@
  * proof and cannot be emitted. It only says where each effect would run, which is enough to price it.
  */
 import { inferEffectFootprint, inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { findQuorum } from "../analysis/footprints/ties.ts";
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import type { Component, Forward, Partitioning, RoutingKey } from "../model/component.ts";
 import type { Effect } from "../model/effect.ts";
 import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
+import { termsWithin } from "../model/term.ts";
 
 /** Returns the components of a plan after one more step, or undefined if the plan has no place for it. */
 export type Sketch = (components: readonly Component[]) => readonly Component[] | undefined;
@@ -107,6 +109,14 @@ export function keyedAccesses(
     .accesses.filter(({ cell }) => mapsOf(role).includes(cell.field))
     .flatMap(({ cell }) => cell.keys.slice(0, 1).map((key) => ({ field: cell.field, by: printKey(key) })))
     .filter(({ by }) => columns.includes(by));
+}
+
+/** Tests whether a handler records its sender in a collection, or counts its messages up to a threshold. */
+export function countsVotes(handler: Handler): boolean {
+  const recordsSender = (effect: Effect): boolean =>
+    effect.kind === "write" &&
+    effect.cell.keys.flatMap((key) => termsWithin(key)).some(({ kind }) => kind === "sender");
+  return effectsIn(handler).some(recordsSender) || findQuorum(handler) !== undefined;
 }
 
 /** Lists the state that a handler shares with other handlers, and that therefore cannot move with it alone. */

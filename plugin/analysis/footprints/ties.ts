@@ -86,6 +86,12 @@ export function findQuorum(handler: Handler): Quorum | undefined {
       iterations.length === 0 && (cell.keys.length > 0 || operation === "append"),
   );
   const isUnwritten = ({ field }: Cell): boolean => writes.every(({ cell }) => cell.field !== field);
+  const isIncremented = ({ field }: Cell): boolean =>
+    writes.some(({ cell, operation, value }) => {
+      const addends = value === undefined ? [] : argumentsOf(value, "+", "-", "|");
+      const addsToItself = addends.flatMap(cellsRead).some((read) => read.field === field);
+      return cell.field === field && (operation === "increment" || addsToItself);
+    });
   const isThreshold = (term: Term): boolean => {
     if (term.kind === "literal") return typeof term.value === "number" && term.value > 0;
     return !usesMessage(term) && cellsRead(term).every(isUnwritten);
@@ -93,9 +99,14 @@ export function findQuorum(handler: Handler): Quorum | undefined {
   for (const condition of new Set(effects.flatMap(({ guard }) => guard))) {
     const counted = termsWithin(condition.term).flatMap((comparison) => {
       const sides = argumentsOf(comparison, ">=", ">", "<", "<=", "===", "!==");
-      return sides.some(isThreshold) ? sides.filter((side) => !isThreshold(side) && isCount(side)) : [];
+      const counts = sides.some(isThreshold) ? sides.filter((side) => !isThreshold(side) && isCount(side)) : [];
+      // `entry.owner === this.me.id` compares a stored value, which is no count.
+      const isEquality = argumentsOf(comparison, "===", "!==").length > 0;
+      return counts.flatMap((side) =>
+        cellsRead(side).filter((cell) => !isEquality || hasSize(side) || isIncremented(cell)),
+      );
     });
-    const fields = counted.flatMap(cellsRead).map(({ field }) => field);
+    const fields = counted.map(({ field }) => field);
     // `if (queue.length < limit) queue.push(x)` is a bound, because the test decides whether the write happens.
     const vote = votes.find(
       ({ cell, guard }) => fields.includes(cell.field) && guard.every(({ term }) => term !== condition.term),
@@ -113,9 +124,12 @@ function usesMessage(term: Term): boolean {
 
 /** A size may have been computed from the message, as in `new Set([...voters, m.voter]).size`, but a sum is no count. */
 function isCount(term: Term): boolean {
-  const sizes = termsWithin(term).filter(
+  return hasSize(term) || !usesMessage(term);
+}
+
+function hasSize(term: Term): boolean {
+  return termsWithin(term).some(
     (inner) =>
       argumentsOf(inner, ".size", ".length").length > 0 || (inner.kind === "read" && inner.cell.aspect === "size"),
   );
-  return sizes.length > 0 || !usesMessage(term);
 }

@@ -139,7 +139,10 @@ describe("does not offer", () => {
   @On() probe(m: { seq: number }): void { for (const store of this.stores) store.saved({ op: "probe", seq: m.seq }); }
   @On() save(`,
     );
-    expect(titles(fixture)).toEqual(["Let `write` borrow, which pauses all partitions", "Leave `main` unpartitioned"]);
+    expect(titles(fixture)).toEqual([
+      "Let `write` borrow, which pauses all partitions and may be slower than no plan",
+      "Leave `main` unpartitioned",
+    ]);
   });
 
   it("a new column for a map that is also read as a whole", () => {
@@ -149,7 +152,10 @@ describe("does not offer", () => {
       "if (client !== undefined && this.pending.size > 0)",
     );
     // There are two errors, with the same fixes.
-    const fixes = ["Let `write` borrow, which pauses all partitions", "Leave `main` unpartitioned"];
+    const fixes = [
+      "Let `write` borrow, which pauses all partitions and may be slower than no plan",
+      "Leave `main` unpartitioned",
+    ];
     expect(titles(fixture)).toEqual([...fixes, ...fixes]);
   });
 

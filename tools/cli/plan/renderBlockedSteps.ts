@@ -72,7 +72,7 @@ function describeStep({ role, edit, component, moves, by }: BlockedStep): string
     case "collector":
       return `Move ${moved} of ${role} to a collector${key}, which reports only the outcome of each vote.`;
     case "executor":
-      return `Move ${moved} of ${role} to an executor, and partition that by the key of the commands.`;
+      return `Move ${moved} of ${role} to an executor: make the code that applies a command a \`@Stage()\` method, and move it. Partition the executor by the key of the commands.`;
     case "partitions": {
       const contents = moves.length === 0 ? "" : `, which has ${moved},`;
       return `Partition ${role}.${component}${contents} by \`${by ?? ""}\`, if commands with different keys need no common order.`;

@@ -44,8 +44,9 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
       ...best.components.flatMap(hotKeyOf).map((line) => wrap(line)),
       ...best.components.flatMap(imbalanceOf).map((line) => wrap(line)),
       ...(best.machines === nodes ? [] : notChosen(prediction).map((line) => wrap(line, "", "  "))),
-      ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
+      ...(existing === null ? [] : existingOf(existing, best)),
     ].join("\n"),
+    prediction.withMoreMachines === null ? renderClosest(prediction) : "",
     prediction.claim === undefined ? "" : renderClaim(prediction.claim, colours),
     limit === null ? "" : renderLimit(limit, options),
     suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
@@ -71,11 +72,23 @@ function renderClaim({ unordered, otherwise }: NonNullable<Prediction["claim"]>,
   ].join("\n");
 }
 
+function renderClosest({ closest }: Prediction): string {
+  if (closest === undefined) return "";
+  const { speedup, machines, plans, needsUnordered } = closest;
+  const condition = needsUnordered ? ", if some messages need no order" : "";
+  return [
+    wrap(
+      `The best legal plan that Riven found gives ${speedup.toFixed(1)} on ${count(machines, "machine")}${condition}:`,
+    ),
+    ...plans.map((plan) => `  ${plan}`),
+  ].join("\n");
+}
+
 function headline({ best, nodes, budget, withMoreMachines }: Prediction): string {
   if (best.machines > nodes) return `Speedup ${printSpeedup(best)}.`;
   if (withMoreMachines !== null)
     return `No plan for ${count(budget, "machine")} is faster than the protocol as written.`;
-  return "No legal rewrite relieves the bottleneck.";
+  return "Riven found no plan that gains enough.";
 }
 
 function outlook({ withMoreMachines: more, best, nodes, oneAddress }: Prediction): string {
@@ -150,9 +163,12 @@ function notChosen({ notChosen: unused, best }: Prediction): readonly string[] {
   });
 }
 
-function existingOf(existing: PredictedPlan, best: PredictedPlan): string {
-  if (existing === best) return "The existing plan is this plan.";
-  return `The existing plan: speedup ${printSpeedup(existing)}, limited by ${printComponent(existing, existing.bottleneck)}.`;
+function existingOf(existing: PredictedPlan, best: PredictedPlan): readonly string[] {
+  if (existing === best) return ["The existing plan is this plan."];
+  const { speedup, components, bottleneck } = existing;
+  const summary = `The existing plan: speedup ${printSpeedup(existing)}, limited by ${printComponent(existing, bottleneck)}.`;
+  if (speedup * TOLERANCE >= 1) return [wrap(summary)];
+  return [wrap(`${summary} That is slower than no plan.`), ...components.flatMap(pausesOf)];
 }
 
 function pausesOf({ role, name, pauses }: PredictedComponent): readonly string[] {
@@ -168,8 +184,8 @@ function pausesOf({ role, name, pauses }: PredictedComponent): readonly string[]
   return lines.length === 0 ? [] : [`These handlers pause all partitions of ${role}.${name}:`, ...lines];
 }
 
-function renderLimit({ message, refusal, span }: Limit, options: RenderOptions): string {
-  if (refusal === null) return wrap(`Limit: ${message} (${placeOf(span, options)}).`, "", "  ");
+function renderLimit({ message, help = "", refusal, span }: Limit, options: RenderOptions): string {
+  if (refusal === null) return wrap(`Limit: ${message} (${placeOf(span, options)}). ${help}`.trimEnd(), "", "  ");
   return `Limit: the compiler refuses to partition it.\n\n${renderRefusals([refusal], options)}`;
 }
 

@@ -8,6 +8,7 @@ import {
   type BlockedSteps,
   columnsOfMessage,
   type ComponentRequest,
+  countsVotes,
   keepingOrder,
   keyedAccesses,
   mapsOf,
@@ -28,6 +29,7 @@ import {
   effectsIn,
   findHandler,
   type Handler,
+  isSameSpan,
   overlap,
   type Span,
 } from "../../../plugin/model/index.ts";
@@ -36,7 +38,7 @@ import type { HandlerProfile } from "../measure/measurements.ts";
 import { allocate, type Allocation, type Conditions, type Options, type RoleOption } from "./allocate.ts";
 import { type ComponentLoad, scales } from "./price.ts";
 import { activationsWith, handlerProfile, HOT, skewOf } from "./profile.ts";
-import { entriesOf, guideOf, optionOf, type SearchedRole } from "./search.ts";
+import { entriesOf, guideOf, hasKnownRate, optionOf, type SearchedRole } from "./search.ts";
 
 /** A smaller gain is within the error of the prices. */
 export const LEAST_GAIN = 1.1;
@@ -52,6 +54,9 @@ const ONCE_PER_VOTE = 1.25;
 const KEYED = { likely: 0.9, possible: 0.4 };
 /** A column is no key if a greater share of the messages have one value in it. */
 const MOST_SKEW = 0.5;
+
+/** After any other edit, the refusal of a role's second step would describe code that has changed. */
+const INDEPENDENT: readonly ScalingEdit[] = ["collector", "executor"];
 
 export interface Outlook {
   readonly roles: readonly SearchedRole[];
@@ -92,10 +97,12 @@ export function findBlockedSteps(outlook: Outlook): BlockedSteps | null {
   let blocked: BlockedSteps | null = null;
   let [options, current, steps] = [outlook.options, legal, [] as readonly BlockedStep[]];
   while (steps.length < MOST_STEPS && legal.peak / current.peak < CLEAR_GAIN) {
-    // The refusal of a role's second step would describe code that the first edit changes.
-    const edited = steps.map(({ role }) => role);
+    const taken = steps;
+    const mayFollow = (role: string, edit: ScalingEdit): boolean =>
+      taken.every((step) => step.role !== role || areIndependent(step.edit, edit));
+    const edited = taken.map(({ role }) => role).filter((role) => !INDEPENDENT.some((edit) => mayFollow(role, edit)));
     const bottleneck = bottleneckOf(roles, current, edited);
-    const found = bottleneck && bestRefused(bottleneck, suppliedColumns(roles));
+    const found = bottleneck && bestRefused(bottleneck, suppliedColumns(roles), mayFollow);
     if (bottleneck === undefined || found === undefined) break;
     const { searched } = bottleneck;
     steps = [...steps, found.step];
@@ -108,7 +115,12 @@ export function findBlockedSteps(outlook: Outlook): BlockedSteps | null {
   return blocked;
 }
 
-function reorders({ protocol, role, isUnordered }: SearchedRole, option: RoleOption | undefined): boolean {
+function areIndependent(first: ScalingEdit, second: ScalingEdit): boolean {
+  return first !== second && INDEPENDENT.includes(first) && INDEPENDENT.includes(second);
+}
+
+/** Tests whether an option needs a declaration that some messages have no order. */
+export function reorders({ protocol, role, isUnordered }: SearchedRole, option: RoleOption | undefined): boolean {
   return !isUnordered && option !== undefined && keepingOrder(protocol, role, option.trial).refusals.length > 0;
 }
 
@@ -150,6 +162,7 @@ function withSketch(searched: SearchedRole, options: readonly RoleOption[], sket
 function bestRefused(
   bottleneck: Site,
   supplied: readonly string[],
+  mayFollow: (role: string, edit: ScalingEdit) => boolean,
 ): { readonly step: BlockedStep; readonly sketch: Sketch } | undefined {
   const { searched } = bottleneck;
   const { cost } = guideOf(searched);
@@ -164,6 +177,7 @@ function bestRefused(
     partitionings(site, supplied).map((step) => ({ ...step, site })),
   );
   const relieving = [...decouplings.map((step) => ({ ...step, site: bottleneck })), ...keyed.slice(0, 1)]
+    .filter(({ edit }) => mayFollow(searched.role.name, edit))
     .map((candidate) => ({ ...candidate, left: costAt(candidate.site, candidate.sketch) }))
     .filter(({ left }) => costAt(bottleneck) / left >= LEAST_GAIN)
     .sort((a, b) => Number(a.isDoubtful === true) - Number(b.isDoubtful === true) || a.left - b.left);
@@ -189,7 +203,11 @@ function refusalsOf({ searched, option }: Site, { edit, request }: Candidate, le
     // A send may move without its loop, which is legal and saves nothing.
     const isLegalSend = edit === "broadcaster" && trial.refusals.length === 0;
     const blockers = isLegalSend ? uselessStepsOf(protocol, role, trial) : trial.refusals;
-    return blockers.filter(({ span }) => !contains(role.nameSpan, span));
+    // Handlers that share a helper are refused at the same place.
+    return blockers.filter(
+      ({ span }, i) =>
+        !contains(role.nameSpan, span) && blockers.findIndex((other) => isSameSpan(other.span, span)) === i,
+    );
   };
   if (edit !== "partitions") return submit([{ name: "main" }, { name: request.name, moves: request.moves ?? [] }]);
   const partitioned = (options: Pick<ComponentRequest, "borrows" | "by">): readonly ComponentRequest[] =>
@@ -201,9 +219,18 @@ function refusalsOf({ searched, option }: Site, { edit, request }: Candidate, le
   const lent = tryPlan(protocol, role, partitioned({ borrows: role.handlers.map(({ name }) => name) }));
   if (lent.refusals.length === 0 && guideOf(searched).cost(lent.components, request.name) < left * CLEAR_GAIN)
     return [];
+  const idle = role.handlers
+    .filter(({ name, trigger }) => trigger.kind === "message" && !profile.ran.includes(name))
+    .map(({ name }) => name)
+    .filter((name) => hasKnownRate(searched, name));
   // Left to choose, the compiler may explain why another key fails.
-  const ofKey = request.by === undefined ? [] : submit(partitioned({ by: request.by }));
-  const ofAnyKey = submit(partitioned({}));
+  const refusalsIf = (key: Pick<ComponentRequest, "by">): readonly Diagnostic[] => {
+    // A handler that never ran, and may borrow, is not what prevents the step.
+    const others = idle.length === 0 ? [] : submit(partitioned({ ...key, borrows: idle }));
+    return others.length > 0 ? others : submit(partitioned(key));
+  };
+  const ofKey = request.by === undefined ? [] : refusalsIf({ by: request.by });
+  const ofAnyKey = refusalsIf({});
   const refusals = ofKey.length > 0 && ofAnyKey.length > 0 ? ofKey : ofAnyKey;
   const isRare = ({ name }: Handler): boolean => (handlerProfile(profile, name)?.activations ?? 0) <= HOT;
   const frequent = role.handlers.filter((handler) => !isRare(handler)).flatMap(placesIn);
@@ -216,9 +243,10 @@ function placesIn(handler: Handler): readonly Span[] {
   return [handler, ...effectsIn(handler), ...(handler.body?.reads ?? [])].map(({ span }) => span);
 }
 
-/** Lists the handlers that hear from several servers, and act only once for all of them. */
+/** Lists the handlers that count the messages of several servers, and act only once for all of them. */
 function collectors({ searched: { protocol, role, profile }, handlers }: Site): readonly Candidate[] {
   return handlers.flatMap(({ handler, counted }): readonly Candidate[] => {
+    if (!countsVotes(handler)) return [];
     const servers = protocol.roles.filter(({ external }) => !external);
     const voters = total(servers, ({ name }) => counted.senders[name] ?? 0);
     const isOutcome = (effect: Effect): boolean =>

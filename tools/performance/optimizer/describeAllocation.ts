@@ -92,7 +92,7 @@ export function requestsOf({ option, partitions }: Choice): readonly ComponentRe
     const { by: _by, into: _into, order: _order, ...whole } = request;
     const index = option.loads.findIndex(({ name }) => name === request.name);
     const into = partitions[index] ?? 1;
-    // The search has allowed every measured handler to borrow. The plan names those that do.
+    // The search has allowed every handler with a known rate to borrow. The plan names those that do.
     const pauses = option.loads[index]?.coordinator?.pauses ?? [];
     const borrows = pauses.filter(({ kind }) => kind !== "replicated").map(({ handler }) => handler);
     return into === 1 ? whole : { ...request, into, ...(borrows.length > 0 && { borrows }) };

@@ -36,7 +36,7 @@ import {
   type Conditions,
   type RoleOption,
 } from "./allocate.ts";
-import { findBlockedSteps, LEAST_GAIN } from "./blockedSteps.ts";
+import { findBlockedSteps, LEAST_GAIN, reorders } from "./blockedSteps.ts";
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
 import type { Profile } from "../measure/measurements.ts";
 import type { ProgramOptions } from "../measure/measuringProgram.ts";
@@ -177,6 +177,7 @@ export async function optimize(request: Request): Promise<Optimized> {
     oneAddress,
     original: describeAllocation(original, original, profile),
     best,
+    ...(winner === original && closestOf(unordered, ordered, original, horizon, conditions)),
     existing: current === undefined ? null : current === winner ? best : describeAllocation(current, original, profile),
     curve: curve
       .map((point) => ({ machines: point.machines, speedup: speedupOf(point) }))
@@ -206,6 +207,34 @@ function optionsOf(roles: readonly SearchedRole[]): readonly (readonly RoleOptio
 
 function printPlans(protocol: Protocol, allocation: Allocation): readonly string[] {
   return plannedRoles(protocol, allocation).map(({ role, components }) => printCall(role.name, components));
+}
+
+/**
+ * Describes the fastest plan that changes anything, if there is one.
+ *
+ * @param ordered The same roles, as the existing declaration of the network leaves them.
+ */
+function closestOf(
+  roles: readonly SearchedRole[],
+  ordered: readonly SearchedRole[],
+  original: Allocation,
+  budget: number,
+  conditions: Conditions,
+): Pick<Prediction, "closest"> {
+  // An allocation drops the partitions that gain nothing, and may then be the original.
+  const inTwo = roles.flatMap(({ options }, i) =>
+    options.map((option) => {
+      const partitions = option.loads.map(({ isDivisible }) => (isDivisible ? 2 : 1));
+      return evaluate(original.choices.with(i, { option, partitions }), conditions);
+    }),
+  );
+  const all = [...allocate(optionsOf(roles), budget, conditions, false), ...inTwo];
+  const [plan] = rank(all.filter(({ machines }) => machines > original.machines));
+  const [first] = roles;
+  if (plan === undefined || first === undefined) return {};
+  const needsUnordered = ordered.some((role, i) => reorders(role, plan.choices[i]?.option));
+  const plans = printPlans(first.protocol, plan);
+  return { closest: { speedup: original.peak / plan.peak, machines: plan.machines, plans, needsUnordered } };
 }
 
 /** Tests whether refused steps promise more than the best plan, and than a partitioning that Riven has tried. */

@@ -136,8 +136,3 @@ export function skewOf(role: RoleProfile, handler: string, column: string): numb
 export function hotValues(handler: HandlerProfile | undefined, column: string) {
   return handler !== undefined && Object.hasOwn(handler.columns, column) ? handler.columns[column] : undefined;
 }
-
-/** Tests whether the profiled load has run a handler, so that its share of the activations is known. */
-export function isMeasured(profile: RoleProfile, handler: string): boolean {
-  return (handlerProfile(profile, handler)?.activations ?? 0) > 0;
-}

@@ -16,7 +16,7 @@ import { total } from "../../collections.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "../measure/measurements.ts";
 import { busiestPartition, loadsOf, savingOf } from "./price.ts";
-import { handlerProfile, heatOf, isMeasured, skewOf } from "./profile.ts";
+import { handlerProfile, heatOf, skewOf } from "./profile.ts";
 
 /** The number of partitions at which keys and plans are compared before machines are allocated. */
 const MANY_PARTITIONS = 8;
@@ -58,7 +58,7 @@ export function guideOf(profiled: ProfiledRole): Guide {
     heat: heatOf(profile),
     entries: entriesOf(profiled),
     isCostly: (name) => isCostly(profiled, name),
-    isMeasured: (handler) => isMeasured(profile, handler),
+    hasKnownRate: (handler) => hasKnownRate(profiled, handler),
     isUnordered: profiled.isUnordered,
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
@@ -72,6 +72,15 @@ export function guideOf(profiled: ProfiledRole): Guide {
           ),
       ),
   };
+}
+
+/**
+ * Tests whether the profile tells how often a handler runs. A load may lack a call that real clients make often. But if
+ * no client can call a handler, and the load has never caused it, then it is rare, like an election.
+ */
+export function hasKnownRate({ protocol, role, profile }: ProfiledRole, handler: string): boolean {
+  const hasRun = (handlerProfile(profile, handler)?.activations ?? 0) > 0;
+  return hasRun || !calledByClients(protocol, role).includes(handler);
 }
 
 /** A cheaper function cannot pay for the machine and the hop of a front. */

@@ -4,6 +4,7 @@
  */
 import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import {
+  adviseLoopOverEntries,
   type ComponentRequest,
   describeFragments,
   keepingOrder,
@@ -18,9 +19,10 @@ import { total } from "../../collections.ts";
 import { allocate, type Allocation, type Conditions, type Options, type Process, type RoleOption } from "./allocate.ts";
 import { LEAST_GAIN } from "./blockedSteps.ts";
 import { requestsOf } from "./describeAllocation.ts";
+import { type Pause, pausesOf } from "./pauses.ts";
 import { type ComponentLoad, scales } from "./price.ts";
-import { activationsWith, handlerProfile, isMeasured, skewOf } from "./profile.ts";
-import { optionOf, searchRole, type SearchedRole } from "./search.ts";
+import { activationsWith, handlerProfile, skewOf } from "./profile.ts";
+import { hasKnownRate, optionOf, searchRole, type SearchedRole } from "./search.ts";
 
 /** The number of keys, and of refused moves, for which a quick fix is sought. */
 const FIXES_TRIED = 3;
@@ -84,7 +86,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
       nextBottleneck: `${load.role}.${name}`,
     };
   };
-  const borrows = role.handlers.map(({ name }) => name).filter((name) => isMeasured(searched.profile, name));
+  const borrows = role.handlers.map(({ name }) => name).filter((name) => hasKnownRate(searched, name));
   const isLegalInAnyOrder = tryPlan(protocol, role, partitioned({ order: "any", borrows })).refusals.length === 0;
   const span = tryPlan(protocol, role, partitioned({})).refusals[0]?.span ?? role.nameSpan;
   const faster =
@@ -171,10 +173,11 @@ export function findLimit(roles: readonly SearchedRole[], best: Allocation, name
   const { searched, load, partitioned } = bottleneck;
   const { protocol, role } = searched;
   if (scales(load) || best.processes.some((one) => one.load === load && one.partitions > 1)) return null;
+  const loop = findLoopOverKeys(bottleneck);
+  if (loop !== undefined) return loop;
   const [pause] = load.coordinator?.pauses.toSorted((a, b) => b.rounds - a.rounds) ?? [];
   if (pause !== undefined) {
-    const rate = String(Number((100 * pause.rounds).toPrecision(2)));
-    const message = `\`${pause.handler}\` would pause all partitions ${rate} times in 100 commands`;
+    const message = describePause(pause);
     return { message, refusal: null, span: pause.cause ?? (findHandler(role, pause.handler) ?? role).nameSpan };
   }
   if (namesEdit) return null;
@@ -187,17 +190,33 @@ export function findLimit(roles: readonly SearchedRole[], best: Allocation, name
   return findSequentialWork(bottleneck) ?? findUnmeasuredLoan(bottleneck) ?? refused;
 }
 
-/** Finds a handler that the search could not name in `borrows`, because nothing says that it is rare. */
-function findUnmeasuredLoan({
-  searched: { protocol, role, profile },
-  load,
-  partitioned,
-}: Bottleneck): Limit | undefined {
+/** Lists the pauses of the loans that would make a partitioning legal, the most frequent first. */
+function loansOf({ searched: { protocol, role, profile }, load, partitioned }: Bottleneck): readonly Pause[] {
   const trial = tryPlan(protocol, role, partitioned({ borrows: role.handlers.map(({ name }) => name) }));
-  if (trial.refusals.length > 0) return undefined;
+  if (trial.refusals.length > 0) return [];
   const { partitioning } = trial.components.find(({ name }) => name === load.name) ?? {};
-  for (const [handler, { cause }] of Object.entries(partitioning?.replication?.borrowing?.handlers ?? {})) {
-    if (isMeasured(profile, handler)) continue;
+  return pausesOf(partitioning, profile)
+    .filter(({ kind }) => kind !== "replicated")
+    .toSorted((a, b) => b.rounds - a.rounds);
+}
+
+function describePause({ handler, rounds }: Pause): string {
+  return `\`${handler}\` would pause all partitions ${String(Number((100 * rounds).toPrecision(2)))} times in 100 commands`;
+}
+
+/** Finds the loop for which the most frequent loan is taken, if another loop would need none. */
+function findLoopOverKeys(bottleneck: Bottleneck): Limit | undefined {
+  const [loan] = loansOf(bottleneck);
+  if (loan === undefined || loan.rounds === 0) return undefined;
+  const loop = adviseLoopOverEntries(findHandler(bottleneck.searched.role, loan.handler));
+  return loop && { message: describePause(loan), refusal: null, ...loop };
+}
+
+/** Finds a handler that the search could not name in `borrows`, because nothing says that it is rare. */
+function findUnmeasuredLoan(bottleneck: Bottleneck): Limit | undefined {
+  const { searched } = bottleneck;
+  for (const { handler, cause = searched.role.nameSpan } of loansOf(bottleneck)) {
+    if (hasKnownRate(searched, handler)) continue;
     const message = `\`${handler}\` would borrow, and the load must call it to show how often`;
     return { message, refusal: null, span: cause };
   }

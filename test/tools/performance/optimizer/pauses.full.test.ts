@@ -1,3 +1,5 @@
+import { join } from "node:path";
+import type { SystemDefinition } from "../../../../runtime/index.ts";
 import { loadOf } from "../../../fixtures/optimizer/ledger/load.ts";
 import { componentsOf, fixtureFolder, openFolder, plannerFor, plannerOfFixture, render } from "./fixedProfile.ts";
 
@@ -38,6 +40,18 @@ it("names no handler that the load has not called", async () => {
   const { file, limit } = await planLedger({ scans: 0 });
   expect(file).toBeUndefined();
   expect(limit?.message).toBe("`richest` would borrow, and the load must call it to show how often");
+});
+
+it("takes a handler that only servers call, and never did, to be rare, and names the loop that borrows", async () => {
+  const folder = fixtureFolder("truncated-log");
+  const { default: system } = (await import(join(folder, "run.ts"))) as { default: SystemDefinition };
+  const { prediction, file } = await plannerFor(openFolder(folder), system)({ machines: 8 });
+  expect(file).toBeUndefined();
+  expect(prediction.blocked?.steps[0]?.refusals.map(({ span }) => span.line)).toEqual([23]);
+  expect(prediction.closest?.speedup).toBeLessThan(1.06);
+  expect(render(prediction, folder)).toMatch(
+    /no plan that gains enough.*best legal plan that Riven found gives .*plan\(.*Limit: `truncate` would pause.*protocol.ts:23:.*Loop over the entries/,
+  );
 });
 
 it("prices a loan by the size of its field", async () => {

@@ -20,6 +20,7 @@ export const SAMPLES = [
   "paxos-textbook",
   "saga",
   "raft",
+  "raft-library",
   "viewstamped",
 ] as const;
 

@@ -54,6 +54,13 @@ describe("the derived rewrite", () => {
     ]);
   });
 
+  it("of the Raft library partitions the stage that its listener calls", () => {
+    expect(rulesOf(compiled("raft-library"), "Server", "executor")).toEqual([
+      "stage decoupling",
+      "ordered partitioning",
+    ]);
+  });
+
   it("of the textbook Paxos has proxy leaders, and an acceptor that escalates", () => {
     const result = compiled("paxos-textbook");
     expect(rulesOf(result, "Proposer", "proxy")).toEqual(["hand-off decoupling", BY_KEY]);

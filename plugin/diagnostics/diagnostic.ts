@@ -30,6 +30,8 @@ export interface Fix {
   readonly suppresses?: true;
   /** Set if the plan is then refused for the order of its messages, a verdict that the present refusal hides. */
   readonly revealsOrder?: true;
+  /** The component of the plan whose move the fix makes legal. Its refusal hides the verdicts on the later steps. */
+  readonly decouples?: Span | undefined;
 }
 
 /** An edit of a plan that may remove a refusal. `separate` adds an unpartitioned component. */

@@ -9,8 +9,10 @@ import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import { spanOfOffsets } from "../frontend/syntax/source/spanOf.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
 
 export interface FixContext {
+  readonly open: OpenProject;
   readonly protocol: Protocol;
   readonly plans: readonly RequestedPlan[];
   /** The source of the protocol and its plan, keyed by the paths that spans use. */

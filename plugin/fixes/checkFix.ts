@@ -32,13 +32,25 @@ export function fixChecker(
     const after = outcomes.get(key);
     if (after === undefined || after.some((remaining) => isSame(diagnostic, remaining, edits))) return undefined;
     // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
-    const relevant = isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after;
+    const relevant = (isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after).filter(
+      (remaining) => !isOfLaterStep(remaining, fix),
+    );
     // Any other refusal hides the verdict on the order of messages, which has fixes of its own.
     const hidesOrder = isError(diagnostic) && diagnostic.code !== "RVN380";
     if (addsNoError(before, relevant, edits)) return fix;
     const others = relevant.filter(({ code }) => code !== "RVN380");
     return hidesOrder && addsNoError(before, others, edits) ? { ...fix, revealsOrder: true } : undefined;
   };
+}
+
+/** Tests for the refusal of a partitioning, or of a component that the plan lists after the one that a fix decouples. */
+function isOfLaterStep({ code, span, related }: Diagnostic, { decouples, edits }: Fix): boolean {
+  if (decouples === undefined) return false;
+  const end = placeAfter({ ...decouples, start: decouples.end }, edits).from;
+  const inPlan = [span, ...related.map((other) => other.span)].filter(({ file }) => file === decouples.file);
+  const isLater = inPlan.length > 0 && inPlan.every(({ start }) => start >= end);
+  const { group } = catalog[code];
+  return group === "partitioning" ? code !== "RVN380" : group === "decoupling" && isLater;
 }
 
 /** Tests whether every error after the edits existed before them, with the same code and position. */

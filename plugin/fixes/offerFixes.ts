@@ -18,6 +18,10 @@ const MAX_CHECKED_PER_DIAGNOSTIC = 8;
 
 const MAX_OFFERED = 3;
 
+/** Replaces the help of a rule, which has not been tried, if a stage is the best fix that has. */
+const STAGE_HELP =
+  "put the code that moves into a `@Stage()` method, and name that in `moves`. Its callers can stay as they are.";
+
 /**
  * Drops the fixes that the validators have attached, if they would add a type error. Usually one test covers all of
  * them.
@@ -63,6 +67,7 @@ export function offerFixes(
   hasTime: () => boolean = () => true,
 ): readonly Diagnostic[] {
   const context: FixContext = {
+    open,
     protocol,
     plans,
     texts: textsOf(open),
@@ -89,6 +94,8 @@ export function offerFixes(
       const confirmed = confirm(diagnostic, fix);
       if (confirmed !== undefined) fixes.push(confirmed);
     }
-    return fixes.length === 0 ? diagnostic : { ...diagnostic, fixes: [...diagnostic.fixes, ...fixes] };
+    if (fixes.length === 0) return diagnostic;
+    const needsStage = fixes[0]?.decouples !== undefined;
+    return { ...diagnostic, ...(needsStage && { help: STAGE_HELP }), fixes: [...diagnostic.fixes, ...fixes] };
   });
 }

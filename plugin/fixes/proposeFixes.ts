@@ -15,6 +15,7 @@ import { storeCopy } from "./storeCopy.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
 import { changeKey, dropPartitioning, separateBlocker } from "./changePartitioning.ts";
+import { writeStages } from "./writeStages.ts";
 
 /** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
@@ -40,13 +41,13 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
 };
 
 /** A service is one partitioned component with one client, and has no plan file. */
-const NEED_A_PLAN: readonly Proposer[] = [dropPartitioning, routeBySender, declareUnordered];
+const NEED_A_PLAN: readonly Proposer[] = [dropPartitioning, routeBySender, declareUnordered, writeStages];
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   // These ignore everything but a refused partitioning.
   const general = [changeKey, separateBlocker, nameBorrowers, dropPartitioning];
   const hasServices = context.protocol.roles.some(({ isService }) => isService);
-  return [storeCopy, ...(proposers[diagnostic.code] ?? []), ...general]
+  return [storeCopy, ...(proposers[diagnostic.code] ?? []), writeStages, ...general]
     .filter((propose) => !hasServices || !NEED_A_PLAN.includes(propose))
     .flatMap((propose) => propose(diagnostic, context));
 }

@@ -61,6 +61,7 @@ export function partitionComponent(
     forwards: forwards.filter((forward) => !fragments.includes(forward)),
     fragments,
     forwarding: [...left.map(({ handler }) => handler), ...Object.keys(draft.parks)],
+    awaits: draft.awaits,
     by: withLocalKeys(role, keysOf(by, forwards), draft.handlers, forwards),
     borrows: request.borrows,
     order: request.order,

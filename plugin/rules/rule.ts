@@ -169,6 +169,8 @@ export interface PartitioningStep extends Pick<RequestedComponent, "borrows" | "
   readonly fragments: readonly Forward[];
   /** Handlers that enter here and either forward to another component or park their messages. @defaultValue [] */
   readonly forwarding?: readonly string[];
+  /** See `Component.awaits`. */
+  readonly awaits?: string | undefined;
   readonly by: RequestedComponent["by"];
   readonly partitions: number;
   /** The span of the plan's request, or undefined in a search. */

@@ -55,6 +55,8 @@ export function tryBroadcasts(step: PartitioningStep, rule: string): Partitionin
   const placement = placementsOf(role, step.handlers).find(({ replicas }) => replicas.size === 0);
   const stores = role.handlers.some(({ body }) => body?.effects.some((effect) => isDurable(role, effect)));
   if (placement === undefined || stores) return undefined;
+  if (!placement.replicated.every(({ name }) => step.fragments.some((fragment) => fragment.name === name)))
+    return undefined;
   const handlers = placement.others.map(({ name }) => name);
   const fragments = step.fragments.filter(({ name }) => handlers.includes(name));
   const keyed = partitionByKeys({ ...step, handlers, fragments }, rule, keyScopeOf(step));

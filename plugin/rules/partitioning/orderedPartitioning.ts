@@ -14,7 +14,8 @@
  *
  * Precondition:
  * - The component R runs nothing but forwards of one component S, on one ordered or acknowledged channel. It has no
- *   direct inputs, timers, continuations or start handlers, and it forwards nothing itself.
+ *   direct inputs, timers, continuations or start handlers, and it forwards nothing itself. A message that waits for a
+ *   watermark of S counts as a forward, because the watermark is its position in the sequence (`decoupling/stages.ts`).
  * - R meets the precondition of co-hashing or dependencies. The key of a forward may be any primitive that it carries,
  *   including one that S has read from its state or that changes in a loop. One activation may forward several times.
  *   A forward that uses a whole collection goes to every partition (broadcasts.ts).
@@ -66,16 +67,19 @@ export const orderedPartitioning: PartitioningRule = {
     if (attempt === undefined) return { kind: "refused", refusals: [] };
     const { refusals, proof, outcome } = attempt;
     if (refusals.length > 0) return { kind: "refused", refusals, nearMiss: true, isFinal: true };
-    const order = `\`${step.component}\` receives only the forwards of \`${sourceOf(step) ?? ""}\`, and each partition applies its share in order.`;
+    const waiting = step.awaits === undefined ? "" : " and messages that wait for them";
+    const order = `\`${step.component}\` receives only the forwards of \`${sourceOf(step) ?? ""}\`${waiting}, and each partition applies its share in order.`;
     return { kind: "proved", outcome, proof: { ...proof, facts: [order, ...proof.facts] } };
   },
 };
 
 /** Returns the component whose sequence of forwards is the only input, if there is one. */
-function sourceOf({ role, handlers, forwards, fragments, forwarding = [] }: PartitioningStep): string | undefined {
+function sourceOf(step: PartitioningStep): string | undefined {
+  const { role, handlers, forwards, fragments, forwarding = [], awaits } = step;
   const [first] = fragments;
+  const hasNoOtherInput = handlers.length === fragments.length || awaits !== undefined;
   const isClosed =
-    handlers.length === fragments.length &&
+    hasNoOtherInput &&
     forwards.length + forwarding.length === 0 &&
     role.handlers.every(({ body }) => body?.continues === undefined);
   if (!isClosed || (first?.channel !== "ordered" && first?.channel !== "acknowledged")) return undefined;

@@ -1,0 +1,146 @@
+/** Writes the edits that turn the statements of findStages.ts into `@Stage()` methods. */
+import { ts } from "ts-morph";
+import type { Edit } from "../../diagnostics/diagnostic.ts";
+import { distinctBy } from "../../model/lists.ts";
+import type { Span } from "../../model/span.ts";
+import type { OpenProject } from "../project/project.ts";
+import { scopeOf } from "../regions/locals.ts";
+import { exitsOf } from "../regions/statements.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
+import { nodeAround } from "../syntax/walk.ts";
+import { nameOf, type FoundStage, type StageRequest } from "./findStages.ts";
+import { freshName, importNames, insertAt, marginOf, replaceRange, styleOf } from "./sourceStyle.ts";
+
+export interface PrintedStage {
+  readonly name: string;
+  /** Each parameter, and its properties in the form `command.key`. */
+  readonly columns: readonly string[];
+}
+
+interface Parameter {
+  readonly name: string;
+  readonly type: ts.Type;
+  readonly argument: string;
+}
+
+export interface ComponentCode extends Omit<StageRequest, "owner" | "sends"> {
+  readonly name: string;
+  readonly sends: readonly Span[];
+}
+
+/** Returns undefined if the role has no code from which the stages of a component could be made. */
+export function printStages(
+  { sources, program, root, checker }: OpenProject,
+  role: string,
+  { name: component, ...code }: ComponentCode,
+): { readonly stages: readonly PrintedStage[]; readonly edits: readonly Edit[] } | undefined {
+  const owner = roleDeclarations(sources).find(({ name }) => name === role)?.node.compilerNode;
+  const sends = code.sends.flatMap(({ file: path, start, end }) => {
+    const source = program.getSourceFile(`${root}/${path}`);
+    return source === undefined ? [] : nodeAround(source, start, end);
+  });
+  const found = owner && findStages({ ...code, owner, sends }, checker);
+  if (owner === undefined || found === undefined || found.length === 0) return undefined;
+  const file = owner.getSourceFile();
+  const taken = new Set(
+    checker
+      .getTypeAtLocation(owner)
+      .getProperties()
+      .map(({ name }) => name),
+  );
+  const printed = found.map((stage) => {
+    const { member, isMethod } = stage;
+    const parameters = parametersOf(stage, checker);
+    const columns = parameters.flatMap(({ name, type }) => [
+      name,
+      ...type.getProperties().map((property) => `${name}.${property.name}`),
+    ]);
+    if (isMethod) return { name: nameOf(member), columns, edits: [insertAt(file, member.getStart(), "@Stage() ")] };
+    const caller = ts.isMethodDeclaration(member) ? nameOf(member).replace("#", "") : "run";
+    const name = freshName(`${caller}In${component.charAt(0).toUpperCase()}${component.slice(1)}`, (used) =>
+      taken.has(used),
+    );
+    taken.add(name);
+    return { name, columns, edits: extract(stage, name, parameters, checker) };
+  });
+  const isImported = checker.resolveName("Stage", file, ts.SymbolFlags.All, true) !== undefined;
+  const imports = isImported ? [] : [importNames(file, "riven", ["Stage"])];
+  // Two stages of one method are inserted at the same place.
+  const places = Map.groupBy(
+    printed.flatMap(({ edits }) => edits),
+    ({ span }) => span.start,
+  );
+  const edits = [...places.values()].flatMap(([first, ...rest]) =>
+    first === undefined ? [] : { ...first, newText: first.newText + rest.map(({ newText }) => newText).join("") },
+  );
+  const relative = (edit: Edit): Edit => ({ ...edit, span: { ...edit.span, file: relativePath(root, file.fileName) } });
+  return { stages: printed, edits: [...imports, ...edits].map(relative) };
+}
+
+function parametersOf(
+  { member, statements, isMethod, variables, reads }: FoundStage,
+  checker: ts.TypeChecker,
+): readonly Parameter[] {
+  const parameter = (node: ts.Node, name = node.getText()): Parameter => ({
+    name,
+    type: checker.getTypeAtLocation(node),
+    argument: node.getText(),
+  });
+  if (isMethod && ts.isMethodDeclaration(member)) return member.parameters.map(({ name }) => parameter(name));
+  const { names } = scopeOf(statements[0], checker);
+  return [
+    ...variables.toSorted((a, b) => a.pos - b.pos).map((variable) => parameter(variable)),
+    ...distinctBy(reads, (read) => read.getText()).map((read) =>
+      parameter(
+        read,
+        freshName(read.name.text.replace("#", ""), (name) => names.includes(name)),
+      ),
+    ),
+  ];
+}
+
+/** Replaces the statements by a call, and declares the stage after the member that had them. */
+function extract(
+  { member, statements, reads }: FoundStage,
+  name: string,
+  parameters: readonly Parameter[],
+  checker: ts.TypeChecker,
+): readonly Edit[] {
+  const file = member.getSourceFile();
+  const { end: semicolon, indent } = styleOf(file);
+  const [start, end] = [statements[0].getStart(), Math.max(...statements.map((statement) => statement.end))];
+  const changes = [
+    ...statements.flatMap(exitsOf).map((node) => ({ node, text: `return${semicolon}` })),
+    ...reads.map((node) => ({
+      node,
+      text: parameters.find(({ argument }) => argument === node.getText())?.name ?? "",
+    })),
+  ];
+  const body = changes
+    .toSorted((a, b) => b.node.end - a.node.end)
+    .reduce(
+      (code, { node, text }) => code.slice(0, node.getStart() - start) + text + code.slice(node.end - start),
+      file.text.slice(start, end),
+    );
+  const margin = marginOf(member);
+  // The lines of a template are part of its value.
+  const lines = /`[^`]*\n/.test(body) ? body : body.replaceAll(`\n${marginOf(statements[0])}`, `\n${margin}${indent}`);
+  const declared = parameters.map(
+    (each) => `${each.name}: ${checker.typeToString(each.type, member, ts.TypeFormatFlags.NoTruncation)}`,
+  );
+  const method = `@Stage() private ${name}(${declared.join(", ")}): void {\n${margin}${indent}${lines}\n${margin}}`;
+  return [
+    replaceRange(
+      file,
+      start,
+      end,
+      `this.${name}(${parameters.map(({ argument }) => argument).join(", ")})${semicolon}`,
+    ),
+    insertAt(
+      file,
+      ts.getTrailingCommentRanges(file.text, member.end)?.at(-1)?.end ?? member.end,
+      `\n\n${margin}${method}`,
+    ),
+  ];
+}

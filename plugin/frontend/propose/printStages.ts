@@ -9,7 +9,7 @@ import { exitsOf } from "../regions/statements.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { nodeAround } from "../syntax/walk.ts";
-import { nameOf, type FoundStage, type StageRequest } from "./findStages.ts";
+import { findStages, nameOf, type FoundStage, type StageRequest } from "./findStages.ts";
 import { freshName, importNames, insertAt, marginOf, replaceRange, styleOf } from "./sourceStyle.ts";
 
 export interface PrintedStage {

@@ -292,7 +292,8 @@ class Simulation {
       this.#interceptor.lose(packet, () => this.#forwards.noteLost(arrival) && this.#network.interrupt(arrival));
       return;
     }
-    if (content.kind !== "report") this.#ensureStarted(destination);
+    // Also before a report: a watermark must follow the forwards of the recovery handlers.
+    this.#ensureStarted(destination);
     const message = content.outgoing;
     const accepted = this.#interceptor.accept(packet, message, () => this.#offer(destination, message));
     for (const incoming of accepted) this.#handle(destination, incoming);

@@ -22,6 +22,16 @@ it("needs the wait of a read for the calls that are in flight", async () => {
   expect(verifySystem({ ...(await loadBoth(fixture, { files })), seeds: 200 }).violations).not.toEqual([]);
 });
 
+it("makes a read wait for the calls of a start handler", () =>
+  expectVerified(
+    `${KEYS}
+    @OnStart() start(): void { this.apply("first"); }
+    @Stage() private apply(key: string): void { this.keys.add(key); }
+    @On() get(_m: object, from: Ref<Client>): void { from.got({ text: String(this.keys.size) }); }`,
+    '{ executor: { moves: ["apply", "get"] } }',
+    'import { OnStart } from "riven";',
+  ));
+
 it.each([
   ["@Stage() private apply(n: number): number { return n; }", "return a value"],
   ["@Stage() private async apply(n: number): Promise<void> { await n; }", "be `async`"],

@@ -1,49 +1,54 @@
-/** Follows the guide to scaling a leader, from the textbook's protocol to the sample. */
+/** Follows the guide to scaling a leader: writes its files, runs its commands, and compares their output. */
 import { readFileSync, rmSync } from "node:fs";
-import { compile } from "riven/compiler";
+import { compileProject } from "../../plugin/pipeline.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";
-import { itNightly } from "../support/tier.ts";
-import { blocksOf } from "./markdown.ts";
-import { applyDiff } from "./tutorial.ts";
+import { writeFiles } from "../support/writeFiles.ts";
+import { riven } from "../tools/cli/riven.ts";
+import { outputPattern, parseTutorial } from "./tutorial.ts";
 
-const PLAN = "riven.plan.ts";
+const PAGE = "docs/guides/scale-a-leader.md";
+const steps = parseTutorial(PAGE);
 
-const files: { [path: string]: string } = {
-  "protocol.ts": readFileSync("test/fixtures/optimizer/viewstamped/protocol.ts", "utf8"),
-  [PLAN]: `import { plan } from "riven";
-import { Replica } from "./protocol.ts";
-
-export default plan(Replica, {
-});
-`,
-};
-
-/** The files at the end of each section, whose last diff is that of the plan. */
-const stages = blocksOf("docs/guides/scale-a-leader.md").flatMap(({ caption = "", text }) => {
-  files[caption] = applyDiff(files[caption] ?? "", text);
-  return caption === PLAN ? [{ ...files }] : [];
-});
-
-function componentsOf(stage: typeof files | undefined): readonly string[] {
-  const root = writeTemporaryProject(stage ?? {});
-  try {
-    const { diagnostics, rewrite } = compile(root, { emit: false });
-    expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
-    return rewrite.roles.flatMap(({ components }) => components.map(({ name }) => name));
-  } finally {
-    rmSync(root, { recursive: true });
-  }
+function lastVersionOf(path: string): string {
+  return steps.flatMap((step) => (step.kind === "file" && step.path === path ? [step.text] : [])).at(-1) ?? "";
 }
 
-it("ends with the sample", () => {
-  expect(files["protocol.ts"]).toBe(readFileSync("samples/viewstamped/protocol.ts", "utf8"));
+function componentsOf(protocol: string, plan: string): readonly string[] {
+  const project = openInMemory({ "protocol.ts": protocol, "riven.plan.ts": plan });
+  const { diagnostics, rewrite } = compileProject(project, { emit: false });
+  expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
+  return rewrite.roles.flatMap(({ components }) => components.map(({ name }) => name));
+}
+
+it("prints what the guide quotes", async () => {
+  expect.assertions(2);
+  const cwd = writeTemporaryProject({});
+  try {
+    for (const step of steps) {
+      if (step.kind === "file") {
+        writeFiles(cwd, { [step.path]: step.text });
+        continue;
+      }
+      const result = await riven(step.command.replace("npx riven ", "").split(" "), { cwd });
+      expect(result).toMatchObject({ exitCode: 0, out: expect.stringMatching(outputPattern(step.output)) as string });
+    }
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
 });
 
-it("ends with a plan that the compiler accepts", () => {
-  expect(componentsOf(stages[2])).toEqual(["main", "broadcaster", "collector", "executor"]);
+it("keeps its plan if the log and the store are durable", () => {
+  const protocol = lastVersionOf("store/protocol.ts")
+    .replace("import { On", "import { Durable, On")
+    .replace(/private (readonly log|readonly store|applied) /g, "@Durable() $&");
+  expect(protocol.match(/@Durable/g)).toHaveLength(3);
+  expect(componentsOf(protocol, lastVersionOf("store/riven.plan.ts"))).toEqual(["main", "executor", "proxy"]);
 });
 
-itNightly("has such a plan after each earlier section", () => {
-  expect(componentsOf(stages[0])).toEqual(["main", "broadcaster"]);
-  expect(componentsOf(stages[1])).toEqual(["main", "broadcaster", "collector"]);
+it("has a collector that the compiler accepts", () => {
+  const plan = `import { plan } from "riven";
+    import { Replica } from "./protocol.ts";
+    export default plan(Replica, ${/`(\{ collector: .*?)`/.exec(readFileSync(PAGE, "utf8"))?.[1] ?? ""});`;
+  expect(componentsOf(lastVersionOf("collector/protocol.ts"), plan)).toEqual(["main", "collector"]);
 });

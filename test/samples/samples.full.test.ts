@@ -1,6 +1,9 @@
 /** Checks every sample but voting, which has a file in `npm test`, and the rules by which each is rewritten. */
+import { readFileSync } from "node:fs";
 import type { Component } from "../../plugin/model/component.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { compiled, describeSample } from "./describeSample.ts";
 import { SAMPLES } from "./sampleNames.ts";
 
@@ -71,6 +74,17 @@ describe("the derived rewrite", () => {
     const result = compiled("viewstamped");
     expect(rulesOf(result, "Replica", "broadcaster")).toEqual([FUNCTIONAL]);
     expect(rulesOf(result, "Replica", "collector")).toEqual([INDEPENDENT]);
+  });
+
+  it("of Viewstamped Replication could also have an executor", () => {
+    const plan = readFileSync("samples/viewstamped/riven.plan.ts", "utf8");
+    const files = {
+      "protocol.ts": readFileSync("samples/viewstamped/protocol.ts", "utf8"),
+      "riven.plan.ts": plan.replace("plan(Replica, {", '$& executor: { moves: ["store", "results"] },'),
+    };
+    const result = compileProject(openInMemory(files), { emit: false });
+    expect(result.diagnostics).toEqual([]);
+    expect(rulesOf(result, "Replica", "executor")).toEqual(["state machine decoupling"]);
   });
 
   it("of the lock server partitions by lock and decouples the announcements", () => {

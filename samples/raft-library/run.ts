@@ -1,4 +1,4 @@
-/** Three servers, and clients that write and read a few keys, and repeat a request until it is answered. */
+/** Three servers, and clients that write and read two keys, and repeat a request until it is answered. */
 import { Every, peers, self, type Ref } from "riven";
 import { instances, system, type ExternalEvent } from "riven/runtime";
 import { keyValueMap, linearizable, type EventMeaning, type KeyValueInput, type KeyValueOutput } from "riven/testing";
@@ -11,8 +11,8 @@ class User extends Client {
   private leader: string | undefined;
 
   request(sequence: number): string {
-    const key = `key ${String(Math.floor(sequence / 2) % 4)}`;
-    const request = { sequence, key, value: sequence % 2 === 0 ? `${this.self.id}:${String(sequence)}` : null };
+    const key = `key ${String(sequence % 2)}`;
+    const request = { sequence, key, value: sequence % 3 === 0 ? `${this.self.id}:${String(sequence)}` : null };
     this.pending.set(sequence, request);
     if (this.leader !== undefined) this.servers.at(this.leader).submit(request);
     return String(sequence);
@@ -41,5 +41,6 @@ export default system({
   roles: [instances(Server, 3)],
   clients: { driver: User },
   invariants: [linearizable(keyValueMap(), meaningOf)],
-  simulation: { faults: true },
+  // Shorter runs rarely read a key after a crash or a repeated write has affected it.
+  simulation: { faults: true, operations: 12 },
 });

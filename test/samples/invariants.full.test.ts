@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { verifySystem } from "../../tools/verify/index.ts";
 import { snapshotInvariants } from "../../runtime/system/invariants.ts";
 import type { SystemDefinition } from "../../runtime/system/system.ts";
+import { describeNightly } from "../support/tier.ts";
 import { loadSample, SAMPLES } from "./sampleNames.ts";
 
 interface Bug {
@@ -111,6 +112,17 @@ it.each(BUGS.map((bug) => [bug.sample, bug.breaks, bug] as const))(
     expect(violations[0]?.summary).toContain(`The invariant "${breaks}" does not hold`);
   },
 );
+
+describeNightly("samples/raft-library", () => {
+  it.each([
+    { breaks: "a repeated write", was: " && sequence > (old?.sequences[client] ?? -1)", is: "" },
+    { breaks: "a volatile store", was: "@Durable() private readonly store", is: "private readonly store" },
+  ])("$breaks violates linearizability", async (bug) => {
+    const system = await seedBug({ sample: "raft-library", ...bug });
+    const { violations } = verifySystem({ system, seeds: 300, faults: true });
+    expect(violations[0]?.summary).toContain('linearizable key-value map" does not hold');
+  });
+});
 
 it("has a seeded bug for every invariant", async () => {
   const systems = await Promise.all(SAMPLES.map(async (name) => (await loadSample(name)).system));

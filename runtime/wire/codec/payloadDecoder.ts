@@ -29,6 +29,7 @@ import {
   readText,
   readWtf8,
   seek,
+  readUnsigned,
   take,
 } from "./readLeaves.ts";
 import { holdsNaN, typedArrayClass } from "./typedArrays.ts";
@@ -295,7 +296,7 @@ function readKey(): unknown {
 
 function readMagnitude(): bigint {
   const length = readHeadOf(BYTES);
-  if (length === 0) return 0n;
+  if (length <= 4) return BigInt(readUnsigned(length));
   const bytes = take(length);
   return BigInt(`0x${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex")}`);
 }

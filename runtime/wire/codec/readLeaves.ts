@@ -84,7 +84,8 @@ function readLongArgument(kind: number): number {
   return argument;
 }
 
-function readUnsigned(size: number): number {
+/** Reads an integer of at most four bytes. */
+export function readUnsigned(size: number): number {
   const { source, position } = from;
   if (position + size > from.end) throw endsEarly();
   from.position = position + size;

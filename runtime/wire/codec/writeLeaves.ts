@@ -73,11 +73,21 @@ function noteNaN(position: number): void {
 
 export function writeBigint(position: number, value: bigint): number {
   const magnitude = value >= 0n ? value : -1n - value;
-  const digits = magnitude === 0n ? "" : magnitude.toString(16);
+  const tagged = writeHead(position, TAG, value >= 0n ? 2 : 3);
+  if (magnitude <= 0xffff_ffffn) return writeSmallMagnitude(tagged, Number(magnitude));
+  const digits = magnitude.toString(16);
   const even = digits.length % 2 === 0 ? digits : `0${digits}`;
-  const content = writeHead(writeHead(position, TAG, value >= 0n ? 2 : 3), BYTES, even.length / 2);
+  const content = writeHead(tagged, BYTES, even.length / 2);
   let next = reserve(content, even.length / 2);
   for (let i = 0; i < even.length; i += 2) out.bytes[next++] = Number.parseInt(even.slice(i, i + 2), 16);
+  return next;
+}
+
+/** Most bigints are counters, such as a term or an index, and need no detour through a text. */
+function writeSmallMagnitude(position: number, magnitude: number): number {
+  const length = 4 - (Math.clz32(magnitude) >> 3);
+  let next = reserve(writeHead(position, BYTES, length), length);
+  for (let i = length - 1; i >= 0; i--) out.bytes[next++] = magnitude >>> (8 * i);
   return next;
 }
 

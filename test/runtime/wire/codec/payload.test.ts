@@ -65,6 +65,20 @@ it("keeps undefined properties", () => {
   expect(decodePayload(encodePayload(payload))).toStrictEqual(payload);
 });
 
+it.each([
+  [0n, "c240"],
+  [-1n, "c340"],
+  [255n, "c241ff"],
+  [256n, "c2420100"],
+  [0x01_0203n, "c243010203"],
+  [2n ** 32n - 1n, "c244ffffffff"],
+  [-(2n ** 32n), "c344ffffffff"],
+  [2n ** 32n, "c2450100000000"],
+])("writes the bigint %s without leading zeros", (value, hex) => {
+  expect(Buffer.from(encodePayload(value)).toString("hex")).toBe(hex);
+  expect(decodePayload(Buffer.from(hex, "hex"))).toBe(value);
+});
+
 function roundTrip(value: unknown): unknown {
   return decodePayload(encodePayload(value));
 }

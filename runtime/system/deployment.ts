@@ -98,6 +98,8 @@ export interface DeployedHandler {
 export interface DeployedStage {
   /** The component to which a plan has moved it, as an index into {@link DeployedRole.components}. */
   readonly component: number | undefined;
+  /** The handler that runs it in that component. */
+  readonly forward?: string | undefined;
   /** Convert between its arguments and a payload, which has one property for each parameter. */
   readonly pack: (...values: readonly unknown[]) => object;
   readonly unpack: (payload: unknown) => unknown[];

@@ -251,9 +251,10 @@ function deployStages(role: string, routes: RoleRoutes, { schema, validation }: 
   const stages = Object.entries(roleSchemaOf(schema, role)?.stages ?? {}).map(([name, parameters]) => {
     const { pack, spread } = argumentListOf(parameters.map((parameter) => parameter.name));
     const list = spread((...values) => values);
-    const forward = Object.values(routes.handlers).find(({ stage }) => stage === name);
+    const [forward, route] = Object.entries(routes.handlers).find(([, { stage }]) => stage === name) ?? [];
     const stage: DeployedStage = {
-      component: forward && Object.keys(routes.components).indexOf(forward.component),
+      component: route && Object.keys(routes.components).indexOf(route.component),
+      forward,
       pack,
       unpack: (payload) => list.call(stage, payload) as unknown[],
       findProblem: (validation ?? fail("This program links no validator.")).checkArgumentsOf(parameters, schema),

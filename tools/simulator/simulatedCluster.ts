@@ -365,8 +365,12 @@ export class SimulatedCluster<Owner> {
             else this.#release(owners.get(message), sent);
           }
         },
-        onFailure: ({ error, isRolledBack, isAnswered, handler }) =>
-          (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
+        onFailure: ({ error, isRolledBack, isAnswered, handler }) => {
+          const stages = this.#deployment.roles.get(instance.role)?.stages ?? [];
+          const [stage] = [...stages].find(([name, { forward }]) => [name, forward].includes(handler)) ?? [];
+          const request = isAnswered && !isRolledBack && { request: handler };
+          this.#failure ??= { error, isRolledBack, ...request, ...(stage !== undefined && { stage }) };
+        },
         Ownership: ExactOwnership,
         callerAdvances: true,
         onViolation: (error) => {

@@ -49,6 +49,8 @@ export interface HandlerCount {
   readonly activations: number;
   /** The number of activations that threw, in both systems. */
   readonly failures: number;
+  /** Present if some of these failures have ended only a stage that the handler called. */
+  readonly failsInStage?: true;
   /** The number of requests that ended with neither a reply nor an error, as after a crash. Absent if there are none. */
   readonly unanswered?: number;
   /** A description of the first failure, with its payload and error. */
@@ -93,7 +95,7 @@ export class ReachCounter {
   readonly #instances = new Set<number>();
   readonly #handlers = new Map<
     string,
-    { activations: number; failures: number; unanswered?: number; example?: string }
+    { activations: number; failures: number; failsInStage?: true; unanswered?: number; example?: string }
   >();
   readonly #predictions: Record<string, boolean> = {};
 
@@ -128,8 +130,10 @@ export class ReachCounter {
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {
         const failed = this.#handlers.get(`${node.role}.${failure.request ?? handler}`) ?? count;
-        const outcome = failed === count ? "threw" : "rejected the request with";
+        const threw = failure.stage === undefined ? "threw" : `its stage ${failure.stage} threw`;
+        const outcome = failed === count ? threw : "rejected the request with";
         failed.failures++;
+        if (failure.stage !== undefined) failed.failsInStage = true;
         failed.example ??= `${describeActivation(run, activation)} and ${outcome} ${printError(failure.error)}`;
       }
       for (const { number } of instancesOf(activation)) this.#instances.add(number);

@@ -7,7 +7,15 @@
  *     @On() ask(_: {}, from: Ref<Client>) { this.epoch++; from.counted({ n: this.epoch }); }
  */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { effectsIn, movedEffects, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import {
+  effectsIn,
+  findHandler,
+  isStage,
+  movedEffects,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../../model/protocol.ts";
 import type { Slice, SliceContext } from "./slice.ts";
 
 const RESERVED = new Set(
@@ -94,6 +102,7 @@ export function visibleNames(protocol: Protocol, role: Role, handler: Handler): 
  * Names a forward after what it does, such as `updateVotes` or `sendCommit`. A change of state takes precedence over a
  * send, which often depends on it. If several handlers of the role have that effect, the name includes the handler, as
  * in `sendCommitOnVoted`. The name therefore rarely depends on the other forwards of a plan.
+ * The forward of the stage `apply` is `applyStage`, because the method keeps its own name.
  *
  * @param effects Ids of the effects that the forward performs.
  */
@@ -103,6 +112,7 @@ export function forwardName(
   effects: readonly number[],
   taken: ReadonlySet<string>,
 ): string {
+  if (isStage(findHandler(role, handler))) return freshName(`${handler}Stage`, taken);
   const own = movedEffects(role, { handler, effects });
   const others = new Set(
     role.handlers

@@ -41,7 +41,7 @@ export const routing: RoutingTable = {
           partitions: 3,
           partitioned: true,
           durable: ["store"],
-          logged: { by: "main", types: "47cde733ed61a2b1" },
+          logged: { by: "main", types: "6180ebcaee66a59e" },
           owners: { store: (keys: readonly [string]) => keys[0] },
           state: { store: { at: [0] } },
           mayDiffer: ["raft"],
@@ -65,7 +65,7 @@ export const routing: RoutingTable = {
           component: "main",
           variant: { message: "receive", path: ["message", "type"], value: "vote" },
         },
-        updateStore: {
+        applyStage: {
           component: "executor",
           key: (f: { command: { key: string } }) => f.command.key,
           by: "command.key",
@@ -81,4 +81,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 9f6bf3fe
+// riven checksum 32d1a764

@@ -10,7 +10,7 @@
  * - `main` logs the calls of `apply`, and repeats them after a crash.
  *
  * Ordered partitioning: Each message to `executor` accesses only state that belongs to its routing key:
- * `updateStore` is routed by `command.key`.
+ * `applyStage` is routed by `command.key`.
  * - `executor` receives only the forwards of `main`, and each partition applies its share in order.
  * - Every access to `store` uses the routing key as its first key.
  */
@@ -28,7 +28,7 @@ export class ServerExecutor {
   @Durable() private readonly store = new Map<string, Item>();
 
   /** Continues `ServerMain.apply`. */
-  updateStore({ command, isLeader }: { command: Command; isLeader: boolean }): void {
+  applyStage({ command, isLeader }: { command: Command; isLeader: boolean }): void {
     const { client, sequence, key, value } = command;
     const old = this.store.get(key);
     if (value !== null && sequence > (old?.sequences[client] ?? -1))
@@ -36,5 +36,5 @@ export class ServerExecutor {
     if (isLeader) this.clients.at(client).done({ sequence, value: value ?? old?.value ?? null });
   }
 }
-// riven checksum d1b84fc0
+// riven checksum 72736177
 //# sourceMappingURL=server.executor.ts.map

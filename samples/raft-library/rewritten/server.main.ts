@@ -43,8 +43,8 @@ export class ServerMain {
   }
 
   @Stage() protected apply(command: Command, isLeader: boolean): void {
-    this.executor.updateStore({ command, isLeader });
+    this.executor.applyStage({ command, isLeader });
   }
 }
-// riven checksum 870db236
+// riven checksum 59ac67b2
 //# sourceMappingURL=server.main.ts.map

@@ -48,9 +48,10 @@ export function hasGaps(reach: Reach): boolean {
 export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly string[] {
   const failing = reach.handlers
     .filter(({ failures }) => failures > 0)
-    .map(({ handler, activations, failures, example = "" }) => {
+    .map(({ handler, activations, failures, failsInStage, example = "" }) => {
       const share = failures === activations ? "all" : `${String(failures)} of`;
-      const subject = printHandler(handler).replace(/^in /, "In ");
+      const orStage = failsInStage ? ", or a stage that it calls," : "";
+      const subject = printHandler(handler).replace(/^in /, "In ") + orStage;
       // A handler that always throws leaves its remaining code untested.
       const meaning =
         failures < activations ? " That is the protocol's own behaviour, and no fault of the rewrite." : "";

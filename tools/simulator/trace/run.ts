@@ -116,6 +116,8 @@ export interface Failure {
   readonly isRolledBack: boolean;
   /** The request that was rejected with the error. Another handler or a timer may have woken it. */
   readonly request?: string;
+  /** The stage that the error has ended. Its caller has gone on. */
+  readonly stage?: string;
 }
 
 /** The fate of the durable state that a fragment accessed, and of its messages. */

@@ -69,10 +69,11 @@ export function formatSend(message: Sent): string {
 
 /** Lists what a fragment, or a step of the original, has done. */
 export function formatEffects({ accesses, failure }: Fragment | Step, sent: readonly Sent[]): readonly string[] {
+  const subject = failure?.stage === undefined ? "" : `the stage ${failure.stage} `;
   return [
     ...accesses.map(formatAccess),
     ...sent.map(formatSend),
-    ...(failure === undefined ? [] : [`throws ${String(failure.error)}`]),
+    ...(failure === undefined ? [] : [`${subject}throws ${String(failure.error)}`]),
   ];
 }
 

@@ -1,4 +1,5 @@
-import { Stage } from "riven";
+import { On, peers, Role, Stage, type Ref } from "riven";
+import { testRole } from "riven/testing";
 
 interface Entry {
   readonly tags: string[];
@@ -45,4 +46,22 @@ it("wraps a method under experimentalDecorators too", () => {
   const list = [1];
   descriptor.value?.call({}, list);
   expect(list).toEqual([1]);
+});
+
+it("sends from a stage under testRole", () => {
+  @Role()
+  class Echo {
+    private readonly all = peers(() => Echo);
+
+    @On() say(m: { text: string }, from: Ref<Echo>): void {
+      this.answer(m.text, from.id);
+    }
+
+    @Stage() private answer(text: string, to: string): void {
+      this.all.at(to).say({ text });
+    }
+  }
+  const node = testRole(Echo, [], { peers: { Echo: ["a", "b"] } });
+  node.role.say({ text: "hello" }, node.ref(Echo, "b"));
+  expect(node.sent(Echo, "say")).toEqual([{ to: "b", payload: { text: "hello" } }]);
 });

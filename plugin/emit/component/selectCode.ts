@@ -52,7 +52,11 @@ function omissionsOf(
 ): { readonly omitted: readonly Range[]; readonly isAbsent: (node: MemberNode | ts.Statement) => boolean } {
   const own = encapsulations.filter((known) => known.component === component.name);
   const omitted = own.flatMap((known) => known.omitted).map((span) => sources.rangeAt(span));
-  const ofOthers = encapsulations.filter((known) => !own.includes(known)).flatMap((known) => known.own);
+  // A fragment that has left a component with stages may use that component's configuration and helpers.
+  const upstream = component.forwards.flatMap(({ from, callers }) => (callers === undefined ? from : []));
+  const ofOthers = encapsulations
+    .filter((known) => !own.includes(known) && !upstream.includes(known.component))
+    .flatMap((known) => known.own);
   const isAbsent = (node: MemberNode | ts.Statement): boolean =>
     omitted.some((range) => within(range, rangeOf(node))) ||
     (!ts.isStatement(node) && ofOthers.includes(nameOf(node) ?? ""));

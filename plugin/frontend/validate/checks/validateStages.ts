@@ -29,7 +29,13 @@ export const validateStages: LanguageCheck = (check) => {
 
 function findMisplacement(method: MethodDeclaration, roles: readonly RoleCode[]): Problem | undefined {
   const [name, at] = [method.getName(), method.getNameNode()];
-  if (roles.length === 0 || roles.some(({ role }) => role.external || role.isService))
+  if (roles.some(({ role }) => role.isService))
+    return {
+      what: "be declared in a service",
+      at,
+      help: "remove `@Stage()`. Only the plan of a `@Role()` can move a stage.",
+    };
+  if (roles.length === 0 || roles.some(({ role }) => role.external))
     return { what: "be declared in this class", at, help: "declare the stage in a class with `@Role()`." };
   if (method.isStatic() || !Node.isIdentifier(at))
     return { what: "be declared in this way", at, help: "declare it as `@Stage() private name(…): void`." };

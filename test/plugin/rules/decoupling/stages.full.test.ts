@@ -1,6 +1,8 @@
+import { compileForThreads } from "../../../../plugin/compileForThreads.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { codesOf, expectCaught, expectVerified, headlinesOf, serverFixture } from "../../../support/serverFixture.ts";
 
@@ -71,6 +73,36 @@ it("does not let the caller change what a stage has stored", () =>
     }`,
     PLAN,
   ));
+
+it("moves a send out of a handler that has moved with a stage", () =>
+  expectVerified(
+    `${KEYS} @Stage() private apply(key: string): void { this.keys.add(key); }
+    @On() put(m: { key: string }): void { this.apply(m.key); }
+    @On() get(m: { key: string }, from: Ref<Client>): void {
+      if (this.keys.has(m.key)) this.clients.at(from.id).got({ text: m.key });
+    }`,
+    '{ executor: { moves: ["apply", "get"] }, sender: { moves: ["get -> Client.got"] } }',
+  ));
+
+it.each([PLAN, '{ main: { by: "key", into: 2 } }'])("names the stage that throws, with the plan %s", async (plan) => {
+  const stage = "@Stage() private apply(key: string, client: string): void { throw new Error(key + client); }";
+  const fixture = serverFixture(`${stage} ${PUT}`, plan);
+  const { reach } = await verifyGenerated(fixture, checkFixture(fixture), 100);
+  expect(reach?.handlers).toMatchObject([
+    { handler: "Server.put", failsInStage: true, example: expect.stringContaining("its stage apply threw") as string },
+  ]);
+});
+
+it("refuses a stage in a service", () => {
+  const service = `import { Ask, Service, Stage } from "riven";
+    @Service({ by: "key" }) export class Store {
+      private readonly keys = new Set<string>();
+      @Ask() put(key: string): void { this.apply(key); }
+      @Stage() private apply(key: string): void { this.keys.add(key); }
+    }`;
+  const { diagnostics } = compileForThreads(openInMemory({ "protocol.ts": service }));
+  expect(diagnostics.map(({ message }) => message)).toEqual(["the stage `apply` cannot be declared in a service"]);
+});
 
 describe("with opaque callers", () => {
   const opaque = (before: string): string =>

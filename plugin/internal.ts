@@ -77,7 +77,7 @@ export { compileProject, withFixes } from "./pipeline.ts";
 export { withoutServices } from "./frontend/project/withoutServices.ts";
 export { withClusters } from "./withClusters.ts";
 export type { KeyOptions, RoleRewrites } from "./planner/inferRewrites.ts";
-export { decouplingRules, partitioningRules } from "./rules/rules.ts";
+export { decouplingRules, partitioningRules, stageRule } from "./rules/rules.ts";
 export {
   type BlockedStep,
   type BlockedSteps,

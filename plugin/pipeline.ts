@@ -2,7 +2,6 @@
  * The compiler's passes, in order. Each pass is a function from data to data, in a file of the same name, and
  * `riven explain --after <pass>` prints its result. Errors in the user's code become diagnostics, never exceptions.
  */
-import { inferRewrites } from "./planner/inferRewrites.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { UnfinishedInitialisation } from "./core/interpreter/unfinishedInitialisation.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
@@ -25,6 +24,7 @@ import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { collectDiagnostics } from "./collectDiagnostics.ts";
 import { cancellationOf, isForced, timer, type CompileOptions } from "./compileOptions.ts";
 import { emptyResult, type CompileResult } from "./compileResult.ts";
+import { exploreRewrites } from "./exploreRewrites.ts";
 import { generateOutput } from "./generateOutput.ts";
 import { hasSummaries, needsPrecision } from "./needsPrecision.ts";
 
@@ -36,7 +36,10 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const requested = pass("readPlans", () => readPlans(open, analysedRoles(open)));
   const { plans } = requested;
   const protocol = withWrittenPredictors(dropSinks(read, plans), plans);
-  const exploration = options.explore === true ? pass("inferRewrites", () => inferRewrites(protocol)) : [];
+  const exploration =
+    options.explore === true
+      ? pass("inferRewrites", () => exploreRewrites(open, protocol, analysisOptionsOf(options)))
+      : [];
   const applied = pass("applyPlans", () => applyWrittenPlans(protocol, plans, isForced(options)));
   const { diagnostics, isUnreadable } = collectDiagnostics(open, { protocol, language, requested, applied });
   const result: CompileResult = {

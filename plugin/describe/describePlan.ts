@@ -87,7 +87,8 @@ function describeComponent(component: Component): PlannedComponent {
   };
 }
 
-function describeForward({ name, handler, from, handOff }: Forward): string {
+function describeForward({ name, handler, from, handOff, callers }: Forward): string {
+  if (callers !== undefined) return `${name} (the stage ${handler}, called from ${from})`;
   return `${name} (a ${handOff === undefined ? "fragment" : "tail"} of ${handler}, forwarded from ${from})`;
 }
 

@@ -1,6 +1,14 @@
 /** Describes the roles of a protocol as plain JSON, which `riven explain` prints or renders as text. */
 import { printReason, type Reason } from "../model/reason.ts";
-import { printEffect, usesDrawn, printSend, type Access, type HandlerBody, type WriteEffect } from "../model/effect.ts";
+import {
+  isStageCall,
+  printEffect,
+  usesDrawn,
+  printSend,
+  type Access,
+  type HandlerBody,
+  type WriteEffect,
+} from "../model/effect.ts";
 import { type Field, type Handler, type Protocol, type Role, sendsIn } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
 import type { Cell } from "../model/term.ts";
@@ -25,6 +33,8 @@ export type HandlerDescription = {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   readonly sends: readonly string[];
+  /** The stages that it calls and that the plan moves. The effects of other stages count as its own. */
+  readonly stages?: readonly string[];
   readonly effects: readonly string[];
   /** Constructs that the analysis cannot follow. If there are any, the handler may access all state. */
   readonly opaque: readonly string[];
@@ -70,12 +80,19 @@ export function describeHandler(handler: Handler, name: DisplayName): HandlerDes
   const { body } = handler;
   const problems = (list: readonly { readonly why: Reason; readonly span: Span }[]): readonly string[] =>
     distinct(list.map(({ why, span }) => `${printReason(why)} (${place(span, name)})`));
+  const sends = sendsIn(handler).filter((send): boolean => !isStageCall(send));
+  const stages = distinct(
+    sendsIn(handler)
+      .filter(isStageCall)
+      .map(({ message }) => message),
+  );
   return {
     name: handler.name,
     signature: printSignature(handler),
     reads: body === undefined ? [] : reads(body),
     writes: body === undefined ? [] : writes(body),
-    sends: distinct(sendsIn(handler).map((send) => printSend(handler.name, send))),
+    sends: distinct(sends.map((send) => printSend(handler.name, send))),
+    ...(stages.length > 0 && { stages }),
     effects: body === undefined ? [] : body.effects.map((effect) => printEffect(effect)),
     opaque: body === undefined ? [] : problems(body.opaque),
     mayThrow: body === undefined ? [] : problems(body.throws),

@@ -378,3 +378,11 @@ export function rotates(
 export function runEverywhere(partitioning: Partitioning | undefined): Replication["handlers"] {
   return partitioning?.replication?.handlers ?? partitioning?.broadcasts ?? {};
 }
+
+/** Finds the component that receives the messages of a handler, or the calls of a stage. */
+export function componentOf(components: readonly Component[], name: string): Component | undefined {
+  return components.find(
+    ({ handlers, forwards }) =>
+      handlers.includes(name) || forwards.some(({ handler, callers }) => handler === name && callers !== undefined),
+  );
+}

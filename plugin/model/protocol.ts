@@ -282,6 +282,8 @@ export interface Role {
   readonly pureInputs?: readonly PureInputs[];
   /** The names of the `@Stage()` methods, whether or not the plan moves them. @defaultValue none */
   readonly stages?: readonly string[];
+  /** The stages that the plan does not move. The others are among `handlers`. @defaultValue none */
+  readonly inlinedStages?: readonly Pick<Handler, "name" | "nameSpan">[];
   /** Has an element for each component to which the plan moves a stage. @defaultValue none */
   readonly encapsulations?: readonly Encapsulation[];
   /** The fields that may start with another value in each instance. The runtime compares the others. */

@@ -37,10 +37,20 @@ export interface RoleRewrites {
   readonly sends: readonly SendOption[];
   /** State fields, with the verdict on moving each one and its effects to a new component. */
   readonly fields: readonly FieldOption[];
+  /** The verdict on moving each stage. Only `exploreRewrites` has the analyses for that. @defaultValue none */
+  readonly stages?: readonly StageOption[];
   /** The pure functions that a front could compute. */
   readonly ahead: readonly { readonly name: string; readonly proof: Proof }[];
   /** The partitioning keys of the whole role. */
   readonly keys: KeyOptions;
+}
+
+export interface StageOption {
+  readonly stage: string;
+  /** The stage, and the methods that move with it. */
+  readonly moves: readonly string[];
+  readonly proof: Proof | undefined;
+  readonly refusals: readonly Diagnostic[];
 }
 
 export interface FieldOption {
@@ -115,7 +125,7 @@ export function inferRewrites(protocol: Protocol): readonly RoleRewrites[] {
   return protocol.roles.filter((role) => !role.external).map((role) => inferRewritesOf(protocol, role));
 }
 
-function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
+export function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
   const all = role.handlers.map(({ name }) => name);
   const groups = inferGroups(protocol, role);
   const trials = new StepTrials(protocol, role);

@@ -34,7 +34,10 @@ export interface Checked {
 export class Assistant {
   readonly #engine = new Engine();
   readonly #lastReadable = new LastReadable();
-  readonly #search = new StepSearch();
+  readonly #search = new StepSearch(
+    (result, role, step) =>
+      proveStep(this.#engine.open(result.folder), result, role, step, this.#options()) !== undefined,
+  );
   readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
   /** Keyed by an analysis's plans, which identify it whether or not its output has been checked. */
   readonly #fixAll = new WeakMap<CompileResult["plans"], readonly Edit[]>();

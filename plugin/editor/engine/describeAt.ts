@@ -1,8 +1,9 @@
-/** Builds the Markdown hover for a role, handler or field. */
+/** Builds the Markdown hover for a role, handler, stage or field. */
 import { describeField, describeHandler } from "../../describe/describeRoles.ts";
 import { describePlan, type PlannedComponent } from "../../describe/describePlan.ts";
 import { describePlain } from "../../describe/describeServices.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { componentOf } from "../../model/component.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
 import { provedAmong } from "../../model/serviceVerdict.ts";
 import type { Span } from "../../model/span.ts";
@@ -25,6 +26,9 @@ export function describeAt(result: CompileResult, file: string, offset: number):
   if (plain !== undefined) return { span: plain.nameSpan, markdown: describePlain(plain) };
   for (const role of result.protocol.roles) {
     const planned = describePlan(result.rewrite).find((summary) => summary.role === role.name)?.components ?? [];
+    const components = result.rewrite.roles.find((rewritten) => rewritten.role === role.name)?.components ?? [];
+    const ownerOf = (method: string): PlannedComponent | undefined =>
+      planned.find(({ name }) => name === componentOf(components, method)?.name);
     const toHover = (span: Span, parts: readonly string[]): Hover => ({
       span,
       markdown: parts.filter((part) => part !== "").join("\n\n"),
@@ -42,12 +46,14 @@ export function describeAt(result: CompileResult, file: string, offset: number):
     if (handler !== undefined) {
       const about = role.external
         ? [signature(handler)]
-        : [refusal, ...aboutHandler(handler, planned), next(handler.name)];
+        : [refusal, ...aboutHandler(handler, ownerOf(handler.name)), next(handler.name)];
       return toHover(handler.nameSpan, about);
     }
+    const stage = role.inlinedStages?.find(({ nameSpan }) => isHere(nameSpan));
+    if (stage !== undefined) return toHover(stage.nameSpan, [refusal, aboutInlinedStage(stage.name)]);
     const field = role.fields.find(({ nameSpan }) => isHere(nameSpan));
     if (field !== undefined)
-      return toHover(field.nameSpan, [refusal, ...aboutField(field, role, planned), next(field.name)]);
+      return toHover(field.nameSpan, [refusal, ...aboutField(field, role, ownerOf), next(field.name)]);
   }
   return undefined;
 }
@@ -80,18 +86,27 @@ function aboutRole({ name }: Role, planned: readonly PlannedComponent[]): readon
   return [plan, components.join("\n")];
 }
 
-function aboutHandler(handler: Handler, planned: readonly PlannedComponent[]): readonly string[] {
-  const { reads, writes, sends, opaque } = describeHandler(handler, (file) => file);
-  const owner = planned.find(({ handlers }) => handlers.includes(handler.name));
+function aboutInlinedStage(name: string): string {
+  return `The stage **${name}** runs inside its callers, because no \`moves\` of the plan names it.`;
+}
+
+function aboutHandler(handler: Handler, owner: PlannedComponent | undefined): readonly string[] {
+  const { reads, writes, sends, stages = [], opaque } = describeHandler(handler, (file) => file);
   return [
     owner === undefined ? "" : `Runs in ${printComponent(owner)}. ${proofs(owner)}`,
     signature(handler),
-    [...list("reads", reads), ...list("writes", writes), ...list("sends", sends)].join("\n"),
+    [...list("reads", reads), ...list("writes", writes), ...list("sends", sends), ...list("calls stage", stages)].join(
+      "\n",
+    ),
     ...opaque.map((why) => `Opaque to the analysis: ${why}`),
   ];
 }
 
-function aboutField(field: Field, role: Role, planned: readonly PlannedComponent[]): readonly string[] {
+function aboutField(
+  field: Field,
+  role: Role,
+  ownerOf: (method: string) => PlannedComponent | undefined,
+): readonly string[] {
   const users = role.handlers.filter(({ body }) =>
     [...(body?.reads ?? []), ...(body?.effects ?? [])].some(
       (access) => "cell" in access && access.cell.field === field.name,
@@ -99,7 +114,7 @@ function aboutField(field: Field, role: Role, planned: readonly PlannedComponent
   );
   const names = users.map(({ name }) => name);
   const withoutUsers = field.is.kind === "configuration" ? "No handler changes it." : "";
-  const owners = planned.filter(({ handlers }) => handlers.some((name) => names.includes(name)));
+  const owners = [...new Set(names.flatMap((name) => ownerOf(name) ?? []))];
   return [
     code(`${field.name}: ${describeField(field).is}`),
     names.length === 0 ? withoutUsers : `Used by ${names.join(", ")}.`,

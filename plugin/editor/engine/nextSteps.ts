@@ -10,6 +10,7 @@ import {
   moveOf,
   movesIn,
   sendsOf,
+  stageSets,
   StepTrials,
   type MoveStep,
   type Step,
@@ -53,6 +54,17 @@ export function* tryNextSteps(
       yield isRepeated ? { ...tried, component: undefined } : tried;
     }
   }
+}
+
+/**
+ * Lists, for each stage that stays, the moves to try in turn. They change the analysis, so only a compilation with the
+ * edited plan can decide them.
+ */
+export function stageSteps(role: Role, plan: RequestedPlan): readonly (readonly MoveStep[])[] {
+  const taken = new Set(["main", ...plan.components.map(({ name }) => name)]);
+  return (role.inlinedStages ?? []).map(({ name }) =>
+    stageSets(role, name).map((moves) => moveOf(moves, name, freshName([name, `${name}Component`], taken))),
+  );
 }
 
 function stepsOf(role: Role, plan: RequestedPlan, components: readonly Component[]): readonly Step[] {

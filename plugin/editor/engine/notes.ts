@@ -1,7 +1,7 @@
 /** Code lenses and inlay hints. */
 import { absolutePath, typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { type BlockedSteps, readPrediction } from "../../describe/prediction.ts";
-import type { Component } from "../../model/component.ts";
+import { componentOf, type Component } from "../../model/component.ts";
 import { distinctBy } from "../../model/lists.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -80,7 +80,7 @@ export function hintsOf(result: CompileResult, file: string): readonly Note[] {
     return role.handlers
       .filter(({ nameSpan }) => nameSpan.file === file)
       .flatMap(({ name, nameSpan: span }) => {
-        const owner = components.find(({ handlers }) => handlers.includes(name));
+        const owner = componentOf(components, name);
         if (owner === undefined) return [];
         const parts = components.filter(
           ({ forwards, ahead }) => ahead?.handlers.includes(name) ?? forwards.some(({ handler }) => handler === name),

@@ -18,7 +18,7 @@ import type { CompileOptions } from "../../compileOptions.ts";
 import type { CompileResult } from "../../compileResult.ts";
 import { compileProject, withOutput } from "../../pipeline.ts";
 import { isOpen, STEP_PARTITIONS, type Step } from "../../planner/steps.ts";
-import { planOf, tryNextSteps } from "./nextSteps.ts";
+import { planOf, stageSteps, tryNextSteps } from "./nextSteps.ts";
 import { printClause, printOptions } from "../../describe/printPlan.ts";
 
 /** Each refactoring costs a compilation. */
@@ -35,12 +35,15 @@ export function planSteps(
   const isHere = (span: Span | undefined): boolean => span?.file === file && span.start <= offset && offset <= span.end;
   const role = result.protocol.roles.find(
     (candidate) =>
-      !candidate.external &&
-      [candidate, ...candidate.handlers, ...candidate.fields].some(({ nameSpan }) => isHere(nameSpan)),
+      !candidate.external && [candidate, ...subjectsIn(candidate)].some(({ nameSpan }) => isHere(nameSpan)),
   );
   if (role === undefined) return [];
   const plan = planOf(result.plans, role);
   const fixes: Fix[] = [];
+  for (const step of stageSteps(role, plan).flat()) {
+    const fix = isHere(subjectOf(role, step)?.nameSpan) && proveStep(open, result, role, step, options);
+    if (fix) return [fix];
+  }
   for (const { step, component } of tryNextSteps(result.protocol, role, plan, (next) =>
     isHere(subjectOf(role, next)?.nameSpan),
   )) {
@@ -84,9 +87,13 @@ export function describeStep(role: Role, step: Step): string {
   return `move ${step.moves.join(", ")} to ${place}${step.hold === true ? ", with hold" : ""}`;
 }
 
-/** Returns the role, handler or field at whose name a step is offered. */
+/** Returns the role, handler, stage or field at whose name a step is offered. */
 export function subjectOf(role: Role, { subject }: Step): { readonly nameSpan: Span } | undefined {
-  return subject === "" ? role : [...role.handlers, ...role.fields].find(({ name }) => name === subject);
+  return subject === "" ? role : subjectsIn(role).find(({ name }) => name === subject);
+}
+
+function subjectsIn(role: Role): readonly { readonly name: string; readonly nameSpan: Span }[] {
+  return [...role.handlers, ...(role.inlinedStages ?? []), ...role.fields];
 }
 
 /**

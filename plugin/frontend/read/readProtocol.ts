@@ -206,6 +206,9 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
 
   const fields = fieldDeclarations(owner).flatMap((field) => readFields(field));
   const stages = stageMethods(owner).map((method) => method.getName());
+  const inlinedStages = stageMethods(owner)
+    .filter((stage) => !methods.some(({ method }) => method === stage))
+    .map((stage) => ({ name: stage.getName(), nameSpan: span(stage.getNameNode()) }));
   const declared = new Set([...members, ...fields].map(({ name }) => name));
   const computedAhead = readComputedAhead(open, declaration);
   const foreignState = foreignFields(open, declaration);
@@ -230,6 +233,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     ],
     members,
     ...(stages.length > 0 && { stages }),
+    ...(inlinedStages.length > 0 && { inlinedStages }),
     ...(undeclared.length > 0 && { undeclared }),
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,

@@ -10,7 +10,7 @@ export function renderRewrites(roles: readonly RoleRewrites[], style: Style): st
 }
 
 function renderRole(
-  { role, groups, handlers: forwarding, sets, sends, fields, ahead, keys }: RoleRewrites,
+  { role, groups, handlers: forwarding, sets, sends, fields, stages = [], ahead, keys }: RoleRewrites,
   style: Style,
 ): string {
   const isSeparable = groups.length > 1;
@@ -18,6 +18,11 @@ function renderRole(
   const known = new Set(isSeparable ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
   const options = [
+    ...stages.flatMap(({ stage, moves, proof, refusals: refused }) => {
+      const along = moves.length < 2 ? "" : `, together with ${moves.slice(1).join(", ")}`;
+      const subject = `move the stage ${stage} to a separate component${along}`;
+      return proof === undefined ? refusals(subject, refused, style) : [possible(subject, proof.rule, style)];
+    }),
     ...groups.flatMap(({ handlers, fields, proof, keys: groupKeys, singleMoves }) => [
       ...(proof !== undefined
         ? [possible(`move ${listed(handlers, fields)} to a separate component`, proof.rule, style)]

@@ -26,6 +26,7 @@ function renderHandler(handler: HandlerDescription, showsEffects: boolean, colou
     ...list("reads", handler.reads),
     ...list("writes", handler.writes),
     ...list("sends", handler.sends),
+    ...list("calls stage", handler.stages ?? []),
   ];
   return [
     `  ${colours.cyan(handler.signature)}`,

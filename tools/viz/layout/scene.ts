@@ -51,8 +51,8 @@ function asWritten({ cards, roles }: Picture, messages: readonly SceneMessage[])
         ...{ id: name, role: name, component: "main", provided: false, partitions: 1, external, heading: name },
         ...{ decoupledBy: null, partitionedBy: null, proofs: [] },
         rows: handlers.flatMap((handler) => {
-          const row = rows.find((one) => one.name === handler.name && one.kind !== "fragment");
-          return row === undefined ? [] : [{ ...row, key: null, replicated: false }];
+          const row = rows.find((one) => one.handler === handler.name && one.kind !== "fragment");
+          return row === undefined ? [] : [{ ...row, name: handler.name, key: null, replicated: false }];
         }),
         state: fields.filter(({ mutable }) => mutable),
       };

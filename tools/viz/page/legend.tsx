@@ -21,6 +21,11 @@ export function Legend({ picture: { cards, messages } }: { readonly picture: Pic
           <Sign d="M4,8a4,4 0 1 0 8,0a4,4 0 1 0 -8,0M8,5.6v2.4h2" /> timer or start
         </li>
       )}
+      {has("stage") && (
+        <li>
+          <Sign d="M5,5h6v6h-6z" full /> stage
+        </li>
+      )}
       {has("fragment") && (
         <li>
           <Sign d="M4.8,8a3.2,3.2 0 1 0 6.4,0a3.2,3.2 0 1 0 -6.4,0M8,4.8v6.4M9.6,5.5v5" /> handler fragment

@@ -69,6 +69,7 @@ const RULES: { readonly [rule: string]: RuleColour } = {
   // Both rules forward without waiting, and park messages.
   "hand-over decoupling": "monotonic",
   "state machine decoupling": "machine",
+  "stage decoupling": "machine",
   "asymmetric decoupling": "asymmetric",
 };
 

@@ -1,5 +1,5 @@
 /** Creates a card for each component and coordinator of the rewritten protocol. */
-import { decouplingRules, type EmittedFile, partitioningRules, printKey } from "../../../plugin/internal.ts";
+import { decouplingRules, type EmittedFile, partitioningRules, printKey, stageRule } from "../../../plugin/internal.ts";
 import {
   runEverywhere,
   type Component,
@@ -54,21 +54,22 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
   return {
     ...{ id: cardId(role.name, component.name), role: role.name, component: component.name, provided: false },
     partitions: partitioning?.partitions ?? 1,
-    decoupledBy: ahead === undefined ? ruleOf(decouplingRules) : (proofs[0]?.rule ?? null),
+    decoupledBy: ahead === undefined ? ruleOf([...decouplingRules, stageRule]) : (proofs[0]?.rule ?? null),
     partitionedBy: ruleOf(partitioningRules),
     proofs,
     rows: [
       ...handlers.map((handler) => placed(rowOf(role, handler))),
       ...(ahead?.handlers ?? []).map((handler) => placed({ ...rowOf(role, handler), kind: "fragment" })),
-      ...forwards.map(({ name, handler }) =>
-        placed({ name, handler, kind: "fragment", key: null, replicated: false, code: null }),
+      ...forwards.map(({ name, handler, callers }) =>
+        placed({ name, handler, kind: callers ? "stage" : "fragment", key: null, replicated: false, code: null }),
       ),
     ],
   };
 }
 
 function rowOf(role: Role, name: string): CardRow {
-  const kind = findHandler(role, name)?.trigger.kind === "message" || role.external ? "message" : "timer";
+  const trigger = role.external ? "message" : findHandler(role, name)?.trigger.kind;
+  const kind = trigger === "message" || trigger === "stage" ? trigger : "timer";
   return { name, handler: name, kind, key: null, replicated: false, code: null };
 }
 

@@ -1,6 +1,13 @@
 /** Describes the message routes before and after the rewrite. */
 import { inferMessageFlow, printKey, sendersOf } from "../../../plugin/internal.ts";
-import { type Protocol, receiversOf, type Rewrite, rotates, type SendEffect } from "../../../plugin/model/index.ts";
+import {
+  isStageCall,
+  type Protocol,
+  receiversOf,
+  type Rewrite,
+  rotates,
+  type SendEffect,
+} from "../../../plugin/model/index.ts";
 import type { Message } from "./picture.ts";
 import { cardId, placementOf, type Placement } from "./placement.ts";
 
@@ -46,7 +53,7 @@ function handlerSends(protocol: Protocol, placed: (role: string) => Placement): 
   return protocol.roles.flatMap((role) =>
     role.handlers.flatMap((handler) =>
       (handler.body?.effects ?? [])
-        .filter((effect): effect is SendEffect => effect.kind === "send")
+        .filter((effect): effect is SendEffect => effect.kind === "send" && !isStageCall(effect))
         .flatMap((send) =>
           receiversOf(protocol, handler, send).map((receiver) => ({
             sender: `${role.name}.${handler.name}`,
@@ -90,15 +97,15 @@ function internalRoutes(rewrite: Rewrite): readonly Route[] {
       const relayed = components.flatMap(({ name: from, ahead }) =>
         own
           .filter((name) => ahead?.handlers.includes(name))
-          .map((name) => ({ name, handler: name, from, channel: undefined })),
+          .map((name) => ({ name, handler: name, from, channel: undefined, callers: undefined })),
       );
       return [
-        ...[...relayed, ...forwards].map(({ name, handler, from, channel }): Route => {
+        ...[...relayed, ...forwards].flatMap(({ name, handler, from, channel, callers = [handler] }) => {
           const key = partitioning?.keys[name];
-          return {
+          return callers.map((caller): Route => ({
             ...{ ...shared, name, from: cardId(role, from), key: key === undefined ? null : printKey(key) },
-            ...{ sender: `${role}.${handler}`, receiver: `${role}.${handler}`, channel: channel ?? "once" },
-          };
+            ...{ sender: `${role}.${caller}`, receiver: `${role}.${handler}`, channel: channel ?? "once" },
+          }));
         }),
         ...Object.keys({ ...handlers, ...borrowing?.handlers }).map((name): Route => {
           const handler = `${role}.${name}`;

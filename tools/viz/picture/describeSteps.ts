@@ -50,7 +50,7 @@ interface Candidate extends Pick<Step, "role" | "kind" | "title" | "about"> {
 
 /** Lists the decoupling candidates, except code that has already left `main`. */
 function decouplings(
-  { role, groups, handlers, sends, fields }: RoleRewrites,
+  { role, groups, handlers, sends, fields, stages = [] }: RoleRewrites,
   placement: Placement,
 ): readonly Candidate[] {
   const main = cardId(role, "main");
@@ -65,6 +65,9 @@ function decouplings(
   const ofHandler = (handler: string): Step["about"] => ({ kind: "handler", id: `${role}.${handler}` });
   const independent = groups.filter((group) => group.handlers.every(isInMain));
   return [
+    ...stages
+      .filter(({ stage }) => isInMain(stage))
+      .map((one) => candidate(one.moves.map(quoted).join(", "), { kind: "card", id: main }, one)),
     ...(independent.length < 2 ? [] : independent).map((group) =>
       candidate(group.handlers.map(quoted).join(", "), ofHandler(group.handlers[0] ?? ""), group),
     ),

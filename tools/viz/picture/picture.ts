@@ -96,7 +96,7 @@ export interface CardRow {
   /** The source handler that the row is or belongs to. */
   readonly handler: string;
   /** A `fragment` is code that the rewrite extracted from a handler, so it exists only in the rewritten view. */
-  readonly kind: "message" | "timer" | "fragment";
+  readonly kind: "message" | "timer" | "fragment" | "stage";
   /** The partition key, or null if the component is not partitioned or the row is replicated. */
   readonly key: string | null;
   /** True if every partition runs the row, in the order that a coordinator decides. */

@@ -1,5 +1,5 @@
 /** Maps the code of a role to the cards that run it after the rewrite. */
-import type { Component, RewrittenRole } from "../../../plugin/model/index.ts";
+import { componentOf, type Component, type RewrittenRole } from "../../../plugin/model/index.ts";
 
 export interface Placement {
   /** Returns the card that runs the start of a handler. */
@@ -17,8 +17,7 @@ export function cardId(role: string, component: string): string {
 
 export function placementOf({ role, components }: RewrittenRole): Placement {
   const card = (component: Component | undefined): string => cardId(role, component?.name ?? "main");
-  const entering = (handler: string): Component | undefined =>
-    components.find(({ handlers }) => handlers.includes(handler));
+  const entering = (handler: string): Component | undefined => componentOf(components, handler);
   return {
     ofHandler: (handler) => card(entering(handler)),
     ofArrival: (handler) => {

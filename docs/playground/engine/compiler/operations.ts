@@ -1,5 +1,5 @@
 /** Answers the page with the engine of the editors. Nothing here executes the visitor's code. */
-import { helpOf, isError, labelOf, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { helpOf, isError, labelOf, type Diagnostic, type Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { describeAt } from "../../../../plugin/editor/engine/describeAt.ts";
 import { describeStep, proveStep } from "../../../../plugin/editor/engine/planSteps.ts";
 import { StepSearch } from "../../../../plugin/editor/engine/stepSearch.ts";
@@ -7,7 +7,9 @@ import { offerFixes } from "../../../../plugin/fixes/offerFixes.ts";
 import type { CompileResult } from "../../../../plugin/compileResult.ts";
 import { compileForThreads } from "../../../../plugin/compileForThreads.ts";
 import { describeServices, describeThreadsOnly } from "../../../../plugin/describe/describeServices.ts";
-import { inferRewrites } from "../../../../plugin/planner/inferRewrites.ts";
+import { exploreRewrites } from "../../../../plugin/exploreRewrites.ts";
+import type { Role } from "../../../../plugin/model/protocol.ts";
+import type { Step } from "../../../../plugin/planner/steps.ts";
 import { computeLayout } from "../../../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../../../tools/viz/picture/describePicture.ts";
 import type { Generated, LegalRewrite, Verdict } from "../api.ts";
@@ -52,7 +54,8 @@ export function operationsOn(project: Project, progress: Progress): Operations {
       if (!hasProtocol(result)) return undefined;
       await progress.pause("Exploring the rewrites");
       const names = { name: "playground", folder: ".", file: (file: string) => file };
-      const picture = describePicture({ ...result, exploration: inferRewrites(result.protocol) }, names);
+      const exploration = exploreRewrites(engine.open(FOLDER), result.protocol);
+      const picture = describePicture({ ...result, exploration }, names);
       await progress.pause("Drawing");
       await import("@hpcc-js/wasm-graphviz").catch(() => Promise.reject(loadError("Graphviz")));
       return { picture, layouts: await computeLayout(picture) };
@@ -86,14 +89,15 @@ export function operationsOn(project: Project, progress: Progress): Operations {
 
 /** Finds the steps that an editor offers as code lenses, and proves each as an editor does when it is taken. */
 async function findRewrites({ engine }: Project, result: CompileResult, progress: Progress): Promise<LegalRewrite[]> {
-  const search = new StepSearch();
+  const prove = (role: Role, step: Step): Fix | undefined => proveStep(engine.open(FOLDER), result, role, step, {});
+  const search = new StepSearch((_, role, step) => prove(role, step) !== undefined);
   const rewrites: LegalRewrite[] = [];
   for (const role of result.protocol.roles.filter(({ external }) => !external)) {
     while (search.stepsOf(result, role) === undefined && search.advance(result, role.file))
       await progress.pause(`Searching the rewrites of ${role.name}`);
     for (const { step, rules } of search.stepsOf(result, role) ?? []) {
       await progress.pause(`Proving the rewrites of ${role.name}`);
-      const fix = proveStep(engine.open(FOLDER), result, role, step, {});
+      const fix = prove(role, step);
       if (fix === undefined) continue;
       const rewrite = { ...fix, title: describeStep(role, step), role: role.name, rules };
       rewrites.push(rewrite);

@@ -14,7 +14,7 @@ interface HandlerDetailsProps {
 }
 
 export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps): JSX.Element {
-  const { name, signature, code, moved, reads, writes, sends, opaque, mayThrow } = handler;
+  const { name, signature, code, moved, reads, writes, sends, stages = [], opaque, mayThrow } = handler;
   const cards = picture.cards.filter((card) => card.role === role && !card.provided);
   const markOfCard = (id: string): Mark => markOf(cards.find((card) => card.id === id)?.decoupledBy ?? null);
   const runs = cards.flatMap((card) => card.rows.filter((row) => row.handler === name).map((row) => ({ card, row })));
@@ -53,6 +53,7 @@ export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps):
       <AccessList title="Reads" lines={reads} />
       <AccessList title="Writes" lines={writes} />
       <AccessList title="Sends" lines={sends} />
+      <AccessList title="Calls stages" lines={stages} />
       <AccessList title="Opaque code" lines={opaque} />
       <AccessList title="May throw" lines={mayThrow} />
       <OtherRewrites steps={steps} />

@@ -52,7 +52,7 @@ export function MessageDetails({ message }: { readonly message: Message }): JSX.
         />
       </section>
       <section>
-        <h3>{kind === "internal" ? "Fragment of" : "Handled by"}</h3>
+        <h3>{kind === "internal" ? "Runs code of" : "Handled by"}</h3>
         <Names names={[{ name: receiver, href: hrefOf({ kind: "handler", id: receiver }) }]} />
       </section>
     </article>

@@ -34,13 +34,15 @@ export function Row({ card, row, index, place, mark, ...target }: RowProps): JSX
   );
 }
 
-/** Draws a dot for a message handler, a clock for a timer and a half-filled dot for a fragment. */
+/** Draws a dot for a message handler, a clock for a timer, a square for a stage and a half-filled dot for a fragment. */
 function Icon({ kind, mark }: Pick<CardRow, "kind"> & { readonly mark: Mark }): JSX.Element {
   switch (kind) {
     case "message":
       return <circle class={`icon full ${mark}`} cx={PADDING + 4} cy="10" r="3.2" />;
     case "timer":
       return <path class={`icon ${mark}`} d="M12,10a4,4 0 1 0 8,0a4,4 0 1 0 -8,0M16,7.6v2.4h2" />;
+    case "stage":
+      return <path class={`icon full ${mark}`} d="M13,7h6v6h-6z" />;
     case "fragment":
       return (
         <g>

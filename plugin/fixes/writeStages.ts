@@ -3,7 +3,7 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import { isError, type Diagnostic, type Edit, type Fix } from "../diagnostics/diagnostic.ts";
-import { printStages, type ComponentCode, type PrintedStage } from "../frontend/propose/printStages.ts";
+import { printStages, type MovedCode, type PrintedStage } from "../frontend/propose/printStages.ts";
 import { effectsIn, findHandler, memberOfField, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { handlersNamed } from "../model/variants.ts";
@@ -38,7 +38,7 @@ function proposeFor(role: Role, component: RequestedComponent, context: FixConte
 }
 
 /** The component owns the fields that its `moves` names, and those that its handlers write. */
-function codeOf(role: Role, component: RequestedComponent): ComponentCode {
+function codeOf(role: Role, component: RequestedComponent): MovedCode {
   const texts = (component.moves ?? []).map(({ text }) => text);
   const moved = texts.filter((text) => handlersNamed(role, text).length > 0);
   const written = moved

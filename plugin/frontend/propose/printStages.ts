@@ -24,7 +24,7 @@ interface Parameter {
   readonly argument: string;
 }
 
-export interface ComponentCode extends Omit<StageRequest, "owner" | "sends"> {
+export interface MovedCode extends Omit<StageRequest, "owner" | "sends"> {
   readonly name: string;
   readonly sends: readonly Span[];
 }
@@ -33,7 +33,7 @@ export interface ComponentCode extends Omit<StageRequest, "owner" | "sends"> {
 export function printStages(
   { sources, program, root, checker }: OpenProject,
   role: string,
-  { name: component, ...code }: ComponentCode,
+  { name: component, ...code }: MovedCode,
 ): { readonly stages: readonly PrintedStage[]; readonly edits: readonly Edit[] } | undefined {
   const owner = roleDeclarations(sources).find(({ name }) => name === role)?.node.compilerNode;
   const sends = code.sends.flatMap(({ file: path, start, end }) => {

@@ -51,6 +51,8 @@ export interface Ambient {
   sinks?: { readonly module: string | undefined; readonly sink: WeakRef<object> }[];
   /** For each object that a host has constructed, the function that runs its stages. */
   stageRunners?: WeakMap<object, StageRunner>;
+  /** Present while a profile is taken. Returns a function to call when the stage has ended. */
+  onStage?: ((name: string, payload: object) => (() => void) | undefined) | undefined;
   /** True once a loader has bound a module. */
   isLoaded?: true;
   /** The modules that a loader has bound. */

@@ -12,7 +12,8 @@ import { readProtocol } from "./frontend/read/readProtocol.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { findRole, isStage, type Protocol, type Role } from "./model/protocol.ts";
 import { inferRewritesOf, type RoleRewrites, type StageOption } from "./planner/inferRewrites.ts";
-import { stageSets, TRIAL_NAME } from "./planner/steps.ts";
+import { stageSets } from "./planner/groupStages.ts";
+import { TRIAL_NAME } from "./planner/steps.ts";
 import { isLegal, tryPlan } from "./planner/trial.ts";
 
 export function exploreRewrites(

@@ -121,6 +121,8 @@ export {
   sketchCollector,
   sketchDownstream,
   sketchPartitioning,
+  sketchProxy,
+  proxyOf,
   stateMachineIn,
 } from "./planner/sketchSteps.ts";
 export { aheadSteps, sendsOf } from "./planner/steps.ts";
@@ -141,3 +143,4 @@ export {
   suggestUnordered,
 } from "./withPlan.ts";
 export { describeAhead } from "./describe/describeAhead.ts";
+export { analyseWithStages, type ComponentWithStages, componentsWithStages, findMissingStages } from "./withStages.ts";

@@ -101,6 +101,6 @@ export function compileWithFix(
   return undefined;
 }
 
-function withPlan(open: OpenProject, { path, text }: PlanFile): OpenProject {
+export function withPlan(open: OpenProject, { path, text }: PlanFile): OpenProject {
   return open.withTexts(new Map([[path, text]]));
 }

@@ -192,6 +192,7 @@ export {
 export type { HandlerOf, PayloadOf, ReplyOf } from "./client/clientTypes.ts";
 export { nextTurn } from "./wire/asyncContext.ts";
 export { decodePayload } from "./wire/codec/payloadDecoder.ts";
+export { encodePayload } from "./wire/codec/payloadEncoder.ts";
 export { resetEncoder } from "./wire/codec/output.ts";
 export { ByteBlock } from "./wire/codec/block.ts";
 export { findNaN } from "./wire/codec/findNaN.ts";

@@ -14,6 +14,7 @@ import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { SharedField } from "../planner/sketchSteps.ts";
 import type { UnorderedMessages } from "../model/unorderedMessages.ts";
+import type { PrintedStage } from "../frontend/propose/printStages.ts";
 
 export interface Prediction {
   /** The number of nodes, which is the number of machines that the original protocol needs. */
@@ -42,6 +43,8 @@ export interface Prediction {
   readonly notChosen: readonly { readonly role: string; readonly moves: readonly string[] }[];
   /** The refused steps that would gain most, if any would gain clearly. */
   readonly blocked: BlockedSteps | null;
+  /** The busy stages that no plan can move. */
+  readonly refusedStages?: readonly Pick<BlockedStep, "role" | "moves" | "refusals">[];
   readonly limit: Limit | null;
   /** The largest gain comes first. */
   readonly suggestions: readonly Suggestion[];
@@ -127,6 +130,8 @@ export interface BlockedStep {
   readonly refusals: readonly Diagnostic[];
   /** For a collector, the state that ties its handler to the rest of the role. */
   readonly shared: readonly SharedField[];
+  /** The stages with which the compiler has accepted the step, if Riven could write them. */
+  readonly stages?: readonly Pick<PrintedStage, "name" | "span" | "lastLine" | "head">[] | undefined;
   /** The section of the guide that shows the edit. */
   readonly guide: string;
 }

@@ -3,6 +3,7 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import { isError, type Diagnostic, type Edit, type Fix } from "../diagnostics/diagnostic.ts";
+import type { OpenProject } from "../frontend/project/project.ts";
 import { printStages, type MovedCode, type PrintedStage } from "../frontend/propose/printStages.ts";
 import { effectsIn, findHandler, memberOfField, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
@@ -20,21 +21,31 @@ export function writeStages(diagnostic: Diagnostic, context: FixContext): readon
 
 function proposeFor(role: Role, component: RequestedComponent, context: FixContext): Fix | undefined {
   const [first, last] = [component.moves?.[0], component.moves?.at(-1)];
-  const request = codeOf(role, component);
-  const printed = printStages(context.open, role.name, request);
-  if (printed === undefined || first === undefined || last === undefined) return undefined;
-  const { stages, edits } = printed;
-  const moves = [...stages.map(({ name }) => name), ...request.moved].map((name) => JSON.stringify(name));
+  const proposed = proposeStages(context.open, role, component);
+  if (proposed === undefined || first === undefined || last === undefined) return undefined;
+  const { stages, edits } = proposed;
+  const moves = proposed.moves.map((name) => JSON.stringify(name));
   const created = names(stages.map(({ name }) => name));
   return {
     title: `Write the ${stages.length === 1 ? "stage" : "stages"} ${created} for \`${component.name}\``,
     edits: [
       ...edits,
       { span: spanIn(context, first.span.file, first.span.start, last.span.end), newText: moves.join(", ") },
-      ...renameKey(component, stages, request.moved),
+      ...renameKey(component, stages, proposed.moves.slice(stages.length)),
     ],
     decouples: component.span,
   };
+}
+
+/** Returns the edits of the protocol, and the `moves` that the component then has: the new stages, and its handlers. */
+export function proposeStages(
+  open: OpenProject,
+  role: Role,
+  component: RequestedComponent,
+): (NonNullable<ReturnType<typeof printStages>> & { readonly moves: readonly string[] }) | undefined {
+  const code = codeOf(role, component);
+  const printed = printStages(open, role.name, code);
+  return printed && { ...printed, moves: [...printed.stages.map(({ name }) => name), ...code.moved] };
 }
 
 /** The component owns the fields that its `moves` names, and those that its handlers write. */
@@ -64,14 +75,14 @@ function codeOf(role: Role, component: RequestedComponent): MovedCode {
 function renameKey(
   { by }: RequestedComponent,
   stages: readonly PrintedStage[],
-  moved: ReadonlySet<string>,
+  moved: readonly string[],
 ): readonly Edit[] {
   const [segment, second] = by?.kind === "everywhere" ? by.key : [];
   if (by === undefined || segment?.kind !== "payload" || second !== undefined) return [];
   const key = segment.path.join(".");
   const keyOf = ({ columns }: PrintedStage): string =>
     columns.includes(key) ? key : (columns.find((column) => column.endsWith(`.${key}`)) ?? key);
-  const keys = [...stages.map((stage) => [stage.name, keyOf(stage)]), ...[...moved].map((name) => [name, key])];
+  const keys = [...stages.map((stage) => [stage.name, keyOf(stage)]), ...moved.map((name) => [name, key])];
   const [only, ...others] = new Set(keys.map(([, column]) => column));
   if (others.length === 0) return only === key ? [] : [{ span: by.span, newText: JSON.stringify(only) }];
   const entries = keys.map(([name = "", column]) => `${name}: ${JSON.stringify(column)}`);

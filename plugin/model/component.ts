@@ -79,6 +79,8 @@ export interface Forward {
   readonly channel?: Channel;
   /** The sender stores the forward in its log, and repeats it after a crash. See rules/composition/loggedForwards.ts. */
   readonly isLogged?: true;
+  /** The forward leads to a state machine that has not moved yet. See planner/sketchSteps.ts. */
+  readonly isSketchedExecutor?: true;
   /** Marks a reliable forward whose receiver behaves the same in every order of its inputs. */
   readonly commutes?: true;
   /**

@@ -293,6 +293,8 @@ export interface Role {
 /** The members of a component with stages, as the symbols show them; see frontend/read/encapsulation.ts. */
 export interface Encapsulation {
   readonly component: string;
+  /** The stages and the handlers that the plan moves to it. */
+  readonly moves: readonly string[];
   /** The members that only this component uses. */
   readonly own: readonly string[];
   /** The fields and the statements of constructors that this component does without. */

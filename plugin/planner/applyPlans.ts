@@ -279,7 +279,7 @@ function refuseStayingStages(
     );
 }
 
-function unrewritten(role: Role): RewrittenRole {
+export function unrewritten(role: Role): RewrittenRole {
   const handlers = role.handlers.map(({ name }) => name);
   return {
     role: role.name,

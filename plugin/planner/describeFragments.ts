@@ -30,8 +30,10 @@ export interface HandlerFragment {
 }
 
 export function describeFragments(role: Role, components: readonly Component[]): readonly HandlerFragment[] {
+  const calls = components.flatMap(({ forwards }) => forwards.filter(({ callers }) => callers !== undefined));
   return components.flatMap(({ name, handlers }) =>
-    handlers.flatMap((handlerName) => {
+    // The calls of a stage begin in the component that makes them.
+    [...handlers, ...calls.filter(({ from }) => from === name).map(({ handler }) => handler)].flatMap((handlerName) => {
       const handler = findHandler(role, handlerName);
       if (handler === undefined) return [];
       const all = handler.body?.effects ?? [];

@@ -10,8 +10,18 @@ import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { memoise } from "../model/term.ts";
 import type { ComponentCandidate, Heat } from "./findCandidates.ts";
-import { codeOf, identifySplit, isLegal, keepingOrder, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
+import {
+  codeOf,
+  identifySplit,
+  isLegal,
+  keepingOrder,
+  stageRequests,
+  tryPlan,
+  type ComponentRequest,
+  type Trial,
+} from "./trial.ts";
 import { aheadSteps, sendsOf } from "./steps.ts";
+import { unrewritten } from "./applyPlans.ts";
 
 /** The facts about the workload that guide the search. */
 export interface Guide {
@@ -123,7 +133,10 @@ export function enumeratePlans(
   });
   // A front may be illegal only because of a partitioning, so the unpartitioned role is tried as well.
   const fronted = withFronts(role, [...all.slice(0, 1), ...plans], guide, attempt).filter(keepsEntries);
-  return { plans: [...plans, ...fronted], isTruncated, reordering };
+  // No trial leaves the stages with their callers, as the protocol does without a plan.
+  const whole =
+    stageRequests(role).length === 0 ? [] : [{ requests: [{ name: "main" }], ...unrewritten(role), refusals: [] }];
+  return { plans: [...whole, ...plans, ...fronted], isTruncated, reordering };
 }
 
 /** Extends each plan by a front for the costly functions, where that is legal. */
@@ -158,7 +171,7 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const hot = [...handlers, ...forwards.map(({ handler }) => handler)].filter(guide.heat.handler);
   const messages = hot
     .flatMap((handlerName) => findHandler(role, handlerName) ?? [])
-    .filter(({ trigger }) => trigger.kind === "message");
+    .filter(({ trigger }) => trigger.kind === "message" || trigger.kind === "stage");
   if (messages.length === 0) return undefined;
   const measured = { borrows: handlers.filter(guide.hasKnownRate) };
   const partitioned = (key: Key): Attempted => attempt(withKeys(trial, [[name, { ...measured, ...key }]]));
@@ -235,6 +248,7 @@ export function named(
   const taken = new Set([
     "main",
     "coordinator",
+    ...stageRequests(role).map(({ name }) => name),
     ...suffixes.map((suffix) => suffix.charAt(0).toLowerCase() + suffix.slice(1)),
   ]);
   const requests = candidates.map(({ step: { moves, hold }, component }) => {

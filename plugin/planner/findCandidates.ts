@@ -7,7 +7,7 @@ import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessage
 import type { SendEffect } from "../model/effect.ts";
 import { distinctBy } from "../model/lists.ts";
 import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
-import { identifySplit, isLegal } from "./trial.ts";
+import { identifySplit, isLegal, stageRequests, toRequestedPlan } from "./trial.ts";
 import { handlerSets, moveOf, sendsOf, StepTrials, type MoveStep, type Step, type TriedStep } from "./steps.ts";
 
 /** Tells which code is hot: used often enough that moving it could matter. */
@@ -29,7 +29,11 @@ export interface Candidates {
 export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTrial?: () => void): Candidates {
   const leavesHandler = (step: Step): boolean =>
     step.kind === "move" && role.handlers.some(({ name }) => !step.moves.includes(name));
-  const trials = new StepTrials(protocol, role, { repairs: true, isWanted: leavesHandler });
+  const trials = new StepTrials(protocol, role, {
+    plan: toRequestedPlan(role, stageRequests(role)),
+    repairs: true,
+    isWanted: leavesHandler,
+  });
   const candidates: ComponentCandidate[] = [];
   for (const tried of trials.of(hotMoves(role, heat))) {
     onTrial?.();
@@ -49,7 +53,10 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTri
 
 /** Handlers come before fields, because a plan that names handlers is easier to read. */
 function hotMoves(role: Role, heat: Heat): readonly MoveStep[] {
-  const hot = role.handlers.filter(({ name }) => heat.handler(name));
+  const moved = stageRequests(role).flatMap(({ moves = [] }) => moves);
+  const hot = role.handlers.filter(
+    ({ name, variant }) => heat.handler(name) && !moved.includes(variant?.message ?? name),
+  );
   const sends = sendsOf(hot).filter(({ handler, effect }) => heat.send(handler, effect));
   const fields = usedFields(role, hot).filter((name) => role.fields.some((field) => field.name === name));
   return [

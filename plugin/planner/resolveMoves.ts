@@ -201,7 +201,10 @@ function helpForUnknownName(role: Role, name: string, known: readonly string[]):
 function unknownMove(role: Role, move: RequestedMove, name: string): Diagnostic {
   const state = role.fields.filter(({ is }) => is.kind === "state").map((field) => field.name);
   const handlers = role.handlers.map((handler) => handler.name);
-  const help = helpForUnknownName(role, name, [...handlers, ...state]);
+  const isMethod = role.members.some((member) => member.name === name);
+  const help = isMethod
+    ? `put \`@Stage()\` on the method \`${name}\`, so that it can move.`
+    : helpForUnknownName(role, name, [...new Set([...handlers, ...(role.stages ?? []), ...state])]);
   const message = headline(`\`${role.name}\` has no handler or field \`${name}\``, "unknown handler or field");
   const whole = handlers.find((handler) => name.startsWith(`${handler}:`));
   return createDiagnostic("RVN450", message, move.span, {

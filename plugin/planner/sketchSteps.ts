@@ -2,7 +2,7 @@
  * Sketches the components that a role would have if an edit of its code made a refused step legal. A sketch has no
  * proof and cannot be emitted. It only says where each effect would run, which is enough to price it.
  */
-import { inferEffectFootprint, inferFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, usedFields } from "../analysis/footprints/inferFootprints.ts";
 import { findQuorum } from "../analysis/footprints/ties.ts";
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import type { Component, Forward, Partitioning, RoutingKey } from "../model/component.ts";
@@ -10,6 +10,7 @@ import type { Effect } from "../model/effect.ts";
 import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { termsWithin } from "../model/term.ts";
+import { sendsOf } from "./steps.ts";
 
 /** Returns the components of a plan after one more step, or undefined if the plan has no place for it. */
 export type Sketch = (components: readonly Component[]) => readonly Component[] | undefined;
@@ -27,10 +28,12 @@ export interface HandlerPart {
   readonly effects: readonly Effect[];
 }
 
+type ForwardKind = Pick<Forward, "channel" | "isSketchedExecutor">;
+
 /** Moves effects to a new component, whose partitions share them evenly. */
-export function sketchDownstream(name: string, parts: readonly HandlerPart[], channel?: Forward["channel"]): Sketch {
+export function sketchDownstream(name: string, parts: readonly HandlerPart[], kind: ForwardKind = {}): Sketch {
   return (components) => {
-    const forwards = parts.flatMap((part) => forwardOf(part, components, channel));
+    const forwards = parts.flatMap((part) => forwardOf(part, components, kind));
     const [first] = components;
     if (first === undefined || forwards.length === 0) return undefined;
     return [...components, partitioned({ role: first.role, name, handlers: [], forwards }, "")];
@@ -54,6 +57,21 @@ export function sketchCollector(name: string, report: HandlerPart, by: string | 
   };
 }
 
+/** Moves a handler to a new component, together with the parts of other handlers that it depends on. */
+export function sketchProxy(
+  name: string,
+  handler: Handler,
+  parts: readonly HandlerPart[],
+  by: string | undefined,
+): Sketch {
+  return (components) => {
+    const rest = sketchCollector(name, { handler, effects: [] }, by)(components);
+    const proxy = rest?.at(-1);
+    const forwards = parts.flatMap((part) => forwardOf(part, components, { channel: "ordered" }));
+    return proxy && rest?.with(-1, partitioned({ ...proxy, forwards }, by ?? ""));
+  };
+}
+
 /** Partitions a component by a column. A message that lacks the column is assumed to get it. */
 export function sketchPartitioning(name: string, by: string): Sketch {
   return (components) => {
@@ -72,7 +90,7 @@ function partitioned(component: Pick<Component, "role" | "name" | "handlers" | "
 }
 
 /** Returns the forward of the effects that the plan has not moved yet, if there are any. */
-function forwardOf({ handler, effects }: HandlerPart, components: readonly Component[], channel?: Forward["channel"]) {
+function forwardOf({ handler, effects }: HandlerPart, components: readonly Component[], kind: ForwardKind = {}) {
   const earlier = components.flatMap(({ forwards }) => forwards.filter((other) => other.handler === handler.name));
   const left = effects.filter(({ id }) => !earlier.some((other) => other.effects.includes(id)));
   const host = components.find(({ handlers }) => handlers.includes(handler.name));
@@ -86,7 +104,7 @@ function forwardOf({ handler, effects }: HandlerPart, components: readonly Compo
     effects: left.map(({ id }) => id),
     live: [],
     hoisted: [],
-    ...(channel && { channel }),
+    ...kind,
   };
   return [forward];
 }
@@ -130,6 +148,27 @@ export function sharedStateOf(role: Role, handler: Handler): readonly SharedFiel
     const span = accesses.find(({ cell }) => cell.field === field)?.span ?? handler.nameSpan;
     return others.length === 0 ? [] : [{ field, span, handlers: others.map(({ name }) => name) }];
   });
+}
+
+/**
+ * Returns the code that a proxy leader would have beside the handler that counts the votes: all uses of that handler's
+ * state, and the sends that ask for the votes.
+ */
+export function proxyOf(
+  protocol: Protocol,
+  role: Role,
+  handler: Handler,
+): { readonly sends: readonly string[]; readonly parts: readonly HandlerPart[] } {
+  const fields = usedFields(role, [handler]);
+  const others = role.handlers.filter((other) => other !== handler);
+  const voters = sendsOf(protocol.roles.flatMap(({ handlers }) => handlers))
+    .filter(({ effect }) => effect.message === handler.name && effect.roles.includes(role.name))
+    .map((send) => send.handler);
+  const sends = sendsOf(others).filter(({ effect }) => voters.includes(effect.message));
+  const isMoved = (effect: Effect): boolean =>
+    effect.kind === "write" ? fields.includes(effect.cell.field) : sends.some((send) => send.effect === effect);
+  const parts = others.map((other) => ({ handler: other, effects: effectsIn(other).filter(isMoved) }));
+  return { sends: [...new Set(sends.map(({ name }) => name))], parts };
 }
 
 export function mapsOf({ fields }: Role): readonly string[] {

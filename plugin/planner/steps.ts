@@ -6,10 +6,9 @@ import { inferFootprint, usedFields } from "../analysis/footprints/inferFootprin
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component } from "../model/component.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
-import { memberOfField, sendsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { sendsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, overlap, type Span } from "../model/span.ts";
-import { messageOf } from "../model/variants.ts";
 import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
 import { declarationsIn, type Predictor } from "../model/predictor.ts";
 import { refuseFirstReordering } from "../rules/messageOrder.ts";
@@ -206,29 +205,6 @@ export function handlerSets(role: Role, handlers: readonly Handler[]): readonly 
     ...usedFields(role, handlers).map((field) => usersOf(role, [field])),
     ...handlers.map((handler) => withSharersOfState(role, [handler])),
   ].map((set) => set.map(({ name }) => name));
-}
-
-/**
- * Lists the moves to try for a stage: alone, and with the handlers and stages that mention its state. They come from the
- * names in the code, because the analysis counts the effects of a stage that stays as those of its callers.
- */
-export function stageSets(role: Role, stage: string): readonly (readonly string[])[] {
-  const { members, fields, handlers, stages = [] } = role;
-  const mentionsOf = (method: string): ReadonlySet<string> => {
-    const found = new Set([method]);
-    for (const name of found) {
-      if (name !== method && stages.includes(name)) continue;
-      for (const use of members.flatMap((member) => (member.name === name ? member.uses : []))) found.add(use);
-    }
-    return found;
-  };
-  const state = new Set(fields.flatMap(({ name, is }) => (is.kind === "state" ? memberOfField(name) : [])));
-  const own = mentionsOf(stage).intersection(state);
-  const sharers = [...new Set([...stages, ...handlers.map(messageOf)])].filter((method) => {
-    const mentions = mentionsOf(method);
-    return !mentions.has(stage) && !mentions.isDisjointFrom(own);
-  });
-  return sharers.length === 0 ? [[stage]] : [[stage], [stage, ...sharers]];
 }
 
 /** Extends a refused move by the handlers that its refusals point at, and separately by the fields. */

@@ -36,7 +36,13 @@ export interface Decision {
 
 /** @param force Builds refused steps too, so that they can be priced. Such a plan must never be written. */
 export function tryPlan(protocol: Protocol, role: Role, requests: readonly ComponentRequest[], force = false): Trial {
-  return { requests, ...decidePlan(protocol, toRequestedPlan(role, requests), force) };
+  const all = [...requests, ...stageRequests(role).filter(({ name }) => !requests.some((own) => own.name === name))];
+  return { requests: all, ...decidePlan(protocol, toRequestedPlan(role, all), force) };
+}
+
+/** Lists the components with stages for which a role has been analysed. Every plan of that role must have them. */
+export function stageRequests({ encapsulations = [] }: Role): readonly ComponentRequest[] {
+  return encapsulations.map(({ component: name, moves }) => ({ name, moves }));
 }
 
 /** Adds the refusal that a legal trial would get in a plan which does not declare the network unordered. */

@@ -69,7 +69,8 @@ import {
 } from "../analysis/paths/messages.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component, Rewrite } from "../model/component.ts";
-import { findHandler, findRole, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
+import { isStageCall } from "../model/effect.ts";
+import { findHandler, findRole, movedEffects, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { sameTerm, type Term } from "../model/term.ts";
 import { groupPairs } from "../model/unorderedMessages.ts";
@@ -262,7 +263,7 @@ function isWrittenDownstream(role: Role, components: readonly Component[], field
 function* checkLoops(planned: RoleWithPlan): Generator<Reordering<CauseOfReordering>> {
   const { protocol, role } = planned;
   for (const handler of role.handlers) {
-    const sends = outputsOf(protocol, { handler }).flatMap((output) => sendInLoops(planned, output));
+    const sends = messagesFrom(protocol, handler).flatMap((output) => sendInLoops(planned, output));
     for (const [first, second] of pairsOf(sends)) {
       const { output, request, loop, isDivided } = first;
       if (first !== second && !areInterleaved(first, second)) continue;
@@ -316,6 +317,11 @@ function messagesOfOutputs(
   return [messagesOfOutput(protocol, first.output), messagesOfOutput(protocol, second.output)];
 }
 
+/** Omits the calls of stages. The stage's rule keeps their order, and the stage's own messages have their paths. */
+function messagesFrom(protocol: Protocol, handler: Handler): readonly OutgoingMessage[] {
+  return outputsOf(protocol, { handler }).filter((output) => output.kind !== "send" || !isStageCall(output.send));
+}
+
 interface RoutedOutput {
   readonly output: OutgoingMessage;
   readonly ordering: Ordering;
@@ -325,7 +331,7 @@ interface RoutedOutput {
 function* checkOutputs(planned: RoleWithPlan): Generator<Reordering<CauseOfReordering>> {
   const { protocol, role, components } = planned;
   const routed = role.handlers
-    .flatMap((handler) => outputsOf(protocol, { handler }))
+    .flatMap((handler) => messagesFrom(protocol, handler))
     .flatMap((output) => {
       const ordering = orderingOfOutput(protocol, output);
       return pathsOf(components, output).map((path): RoutedOutput => ({ output, ordering, path }));

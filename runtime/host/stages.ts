@@ -5,7 +5,7 @@
  *     this.apply(entry);             // The stage gets what the codec makes of `entry`.
  *     this.apply(undefined as never) // The rules rely on the declared types, so the stage fails without running.
  */
-import type { StageRunner } from "../../decorators/ambient.ts";
+import { ambient, type StageRunner } from "../../decorators/ambient.ts";
 import { outsideActivation } from "../../decorators/stage.ts";
 import type { DeployedStage } from "../system/deployment.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
@@ -37,10 +37,12 @@ export function createStageRunner({ stages, component, rules, outbox, report }: 
     // A message that the stage cannot send must not fail the request of its caller.
     const { request } = outbox;
     outbox.request = undefined;
+    let onEnd: (() => void) | undefined;
     try {
       const payload = stage.pack(...values);
       const problem = stage.findProblem(payload);
       if (problem !== undefined) throw new TypeError(`The stage ${name} did not run: ${problem}.`);
+      onEnd = ambient.onStage?.(name, payload);
       // The body of a stage that has moved away only forwards its arguments, which copies them.
       const isForwarded = stage.component !== undefined && stage.component !== component;
       if (isForwarded || values.every(isPrimitive)) body.apply(receiver, values as unknown[]);
@@ -49,6 +51,7 @@ export function createStageRunner({ stages, component, rules, outbox, report }: 
       report(name, error);
     } finally {
       outbox.request = request;
+      onEnd?.();
     }
   };
 }

@@ -10,13 +10,13 @@ import {
   moveOf,
   movesIn,
   sendsOf,
-  stageSets,
   StepTrials,
   type MoveStep,
   type Step,
   type TriedStep,
 } from "../../planner/steps.ts";
 import { decidePlan, identifySplit, toRequestedPlan } from "../../planner/trial.ts";
+import { stageSets } from "../../planner/groupStages.ts";
 
 /** Returns the plan of a role. An empty one has the declaration about order too, which holds for the whole file. */
 export function planOf(plans: readonly RequestedPlan[], role: Role): RequestedPlan {

@@ -8,6 +8,7 @@ import { scopeOf } from "../regions/locals.ts";
 import { exitsOf } from "../regions/statements.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodeAround } from "../syntax/walk.ts";
 import { findStages, nameOf, type FoundStage, type StageRequest } from "./findStages.ts";
 import { freshName, importNames, insertAt, marginOf, replaceRange, styleOf } from "./sourceStyle.ts";
@@ -16,6 +17,11 @@ export interface PrintedStage {
   readonly name: string;
   /** Each parameter, and its properties in the form `command.key`. */
   readonly columns: readonly string[];
+  /** The statements of the stage, and the last line of those. */
+  readonly span: Span;
+  readonly lastLine: number;
+  /** The head of the new method. Undefined if a method only gets the decorator. */
+  readonly head?: string;
 }
 
 interface Parameter {
@@ -56,13 +62,22 @@ export function printStages(
       name,
       ...type.getProperties().map((property) => `${name}.${property.name}`),
     ]);
-    if (isMethod) return { name: nameOf(member), columns, edits: [insertAt(file, member.getStart(), "@Stage() ")] };
+    const place = {
+      span: spanOf(isMethod ? member : stage.statements[0], root),
+      lastLine: file.getLineAndCharacterOfPosition(Math.max(...stage.statements.map(({ end }) => end))).line + 1,
+    };
+    if (isMethod)
+      return { name: nameOf(member), columns, ...place, edits: [insertAt(file, member.getStart(), "@Stage() ")] };
     const caller = ts.isMethodDeclaration(member) ? nameOf(member).replace("#", "") : "run";
     const name = freshName(`${caller}In${component.charAt(0).toUpperCase()}${component.slice(1)}`, (used) =>
       taken.has(used),
     );
     taken.add(name);
-    return { name, columns, edits: extract(stage, name, parameters, checker) };
+    const declared = parameters.map(
+      (each) => `${each.name}: ${checker.typeToString(each.type, member, ts.TypeFormatFlags.NoTruncation)}`,
+    );
+    const head = `@Stage() private ${name}(${declared.join(", ")}): void`;
+    return { name, columns, ...place, head, edits: extract(stage, name, head, parameters) };
   });
   const isImported = checker.resolveName("Stage", file, ts.SymbolFlags.All, true) !== undefined;
   const imports = isImported ? [] : [importNames(file, "riven", ["Stage"])];
@@ -104,8 +119,8 @@ function parametersOf(
 function extract(
   { member, statements, reads }: FoundStage,
   name: string,
+  head: string,
   parameters: readonly Parameter[],
-  checker: ts.TypeChecker,
 ): readonly Edit[] {
   const file = member.getSourceFile();
   const { end: semicolon, indent } = styleOf(file);
@@ -126,10 +141,7 @@ function extract(
   const margin = marginOf(member);
   // The lines of a template are part of its value.
   const lines = /`[^`]*\n/.test(body) ? body : body.replaceAll(`\n${marginOf(statements[0])}`, `\n${margin}${indent}`);
-  const declared = parameters.map(
-    (each) => `${each.name}: ${checker.typeToString(each.type, member, ts.TypeFormatFlags.NoTruncation)}`,
-  );
-  const method = `@Stage() private ${name}(${declared.join(", ")}): void {\n${margin}${indent}${lines}\n${margin}}`;
+  const method = `${head} {\n${margin}${indent}${lines}\n${margin}}`;
   return [
     replaceRange(
       file,

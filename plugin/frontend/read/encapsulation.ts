@@ -120,7 +120,13 @@ function readEncapsulation(
     const { why, fix, node } = leak;
     const file = node.getSourceFile();
     const span = spanOfOffsets(file, node.getStart(), node.end, relativePath(root, file.fileName));
-    const encapsulation = { component: component.name, own: [], omitted: [], leak: { why, fix, span } };
+    const encapsulation = {
+      component: component.name,
+      moves: [...moved],
+      own: [],
+      omitted: [],
+      leak: { why, fix, span },
+    };
     return { component, encapsulation, omitted: [] };
   }
   const omitted = parts.filter((part) => !inside.has(part) && isInitialisation(part)).map(({ node }) => node);
@@ -129,7 +135,7 @@ function readEncapsulation(
   const [own, spans] = [[...insideNames].filter(isOwn), omitted.map((node) => spanOf(node, root))];
   return {
     component,
-    encapsulation: { component: component.name, own, omitted: spans },
+    encapsulation: { component: component.name, moves: [...moved], own, omitted: spans },
     omitted: omitted.map(({ compilerNode }) => compilerNode),
   };
 }

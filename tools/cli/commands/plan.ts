@@ -11,6 +11,7 @@ import {
   isForeign,
   isolationOffers,
   isUneditedPlan,
+  type OpenProject,
   openProject,
   type Prediction,
   replaceFiles,
@@ -22,7 +23,7 @@ import { availableCores } from "../../../runtime/index.ts";
 import { FailedWorkload } from "../../performance/measure/failedWorkload.ts";
 import type { Profile } from "../../performance/measure/measurements.ts";
 import { MOST_MACHINES } from "../../performance/optimizer/allocate.ts";
-import { optimize } from "../../performance/optimizer/optimize.ts";
+import { optimizeWithStages, type OptimizedWithStages } from "../../performance/optimizer/optimizeWithStages.ts";
 import { profile, programOf } from "../../performance/optimizer/profile.ts";
 import { findCheapRoles, type CheapHandlers } from "../../performance/optimizer/threadPrices.ts";
 import { UsageError } from "../../usageError.ts";
@@ -37,6 +38,7 @@ import { analyseForPlanning, planServices } from "../plan/planServices.ts";
 import { refusalsToJson } from "../plan/renderBlockedSteps.ts";
 import { renderPrediction } from "../plan/renderPrediction.ts";
 import { describeCheapHandlers } from "../plan/renderThreads.ts";
+import { isStage, type Protocol } from "../../../plugin/model/index.ts";
 
 interface PlanOptions {
   readonly machines?: number;
@@ -140,15 +142,15 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     return planServices(project, planned, { ...options, signal, leastShare: options.check && GOOD_ENOUGH }, context);
   const existing = planPath === undefined || planned.diagnostics.some(isError) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
-  const compiled =
-    isPlanBroken && options.check === undefined ? compileProject({ ...open, plan: undefined }, analysis) : planned;
+  const isAnalysedAgain = isPlanBroken ? options.check === undefined : movesStages(planned.protocol);
+  const compiled = isAnalysedAgain ? compileProject({ ...open, plan: undefined }, analysis) : planned;
   const { root, protocol, diagnostics } = compiled;
   if (diagnostics.some(isError)) return { diagnostics, root, text: "", result: null };
 
   const program = { ...programOf(open, protocol, clients), signal };
   progress("profiling the protocol ...");
   const profiled = await profile({ ...program, open, protocol, version: io.version, usesCache: options.cache });
-  const optimized = await optimize({
+  const optimized = await optimizeWithStages({
     open,
     protocol,
     existing,
@@ -175,7 +177,7 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
       : [];
   // With --check, the violation is the closing line.
   const violated = violation === undefined || options.check === true ? [] : [violation];
-  const order = file !== undefined || keepsExisting ? suggestUnordered(open, protocol, file) : [];
+  const order = suggestOrder(open, planned.protocol, optimized);
   const prediction = {
     ...optimized.prediction,
     caveats: [...broken, ...violated, ...optimized.prediction.caveats, ...order],
@@ -229,6 +231,20 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     },
     failed: shortfall !== undefined,
   };
+}
+
+/** The analysis counts such a stage as a handler, so the search needs another one, without the plan. */
+function movesStages({ roles }: Protocol): boolean {
+  return roles.some(({ handlers }) => handlers.some(isStage));
+}
+
+function suggestOrder(
+  open: OpenProject,
+  existing: Protocol,
+  { file, keepsExisting, protocol }: OptimizedWithStages,
+): readonly string[] {
+  if (file !== undefined) return suggestUnordered(open, protocol, file);
+  return keepsExisting ? suggestUnordered(open, existing, undefined) : [];
 }
 
 function refuseProfile({ message, help = "" }: FailedWorkload): Outcome {

@@ -31,7 +31,19 @@ export function renderBlockedSteps(blocked: BlockedSteps, reached: number, optio
 }
 
 function renderStep(step: BlockedStep, options: RefusalStyle): readonly string[] {
-  const { guide, refusals, shared } = step;
+  const { guide, refusals, shared, stages } = step;
+  if (stages !== undefined) {
+    const edits = stages.map(({ name, span, lastLine, head }) => {
+      const lines = lastLine === span.line ? "this statement" : `the statements from here to line ${String(lastLine)}`;
+      const edit =
+        head === undefined
+          ? `put @Stage() on \`${name}\``
+          : `move ${lines} into a new method, and call that:\n    ${head}`;
+      return `  ${placeOf(span, options)}: ${edit}`;
+    });
+    const lead = `${describeStep(step)} Riven has checked the following edit. Make it, and run riven plan again. ${guide} has an example.`;
+    return [wrap(lead), edits.join("\n")];
+  }
   if (shared.length === 0)
     return [
       wrap(`${describeStep(step)} ${guide} shows the edit. This prevents it now:`),
@@ -43,6 +55,16 @@ function renderStep(step: BlockedStep, options: RefusalStyle): readonly string[]
   );
   const lead = `${describeStep(step)} ${DIVIDE_HANDLER} ${guide} shows the edit. This state ties the handler to main now:`;
   return [wrap(lead), ties.join("\n")];
+}
+
+export function renderRefusedStages({ refusedStages = [] }: Prediction, options: RefusalStyle): string {
+  const sections = refusedStages.flatMap(({ role, moves, refusals }) => [
+    wrap(
+      `${options.colours.bold("A stage cannot move.")} Riven has tried a component of ${role} with ${quoted(moves)}:`,
+    ),
+    renderRefusals(refusals, options),
+  ]);
+  return sections.join("\n\n");
 }
 
 export function placeOf(span: Span, { sources }: RefusalStyle): string {
@@ -60,10 +82,13 @@ function describeGain({ steps, withinBudget, atMost, needsUnordered }: BlockedSt
     .map(({ speedup, machines }) => `${speedup.toFixed(1)} on ${count(machines, "machine")}`);
   const condition = steps.length === 1 ? "If the step below were legal" : "If the steps below were legal";
   const network = needsUnordered ? ", and some messages needed no order" : "";
-  return `${condition}${network}, the predicted speedup would be ${points.join(", and ")}.`;
+  const guess = steps.some(({ edit }) => edit === "executor")
+    ? " The executor's share is an estimate until it is a stage."
+    : "";
+  return `${condition}${network}, the predicted speedup would be ${points.join(", and ")}.${guess}`;
 }
 
-function describeStep({ role, edit, component, moves, by }: BlockedStep): string {
+function describeStep({ role, edit, component, moves, by, stages }: BlockedStep): string {
   const moved = quoted(moves);
   const key = by === null ? "" : `, partitioned by \`${by}\``;
   switch (edit) {
@@ -71,7 +96,10 @@ function describeStep({ role, edit, component, moves, by }: BlockedStep): string
       return `Move the send ${moved} of ${role} to a broadcaster.`;
     case "collector":
       return `Move ${moved} of ${role} to a collector${key}, which reports only the outcome of each vote.`;
+    case "proxy-leader":
+      return `Give ${role} a proxy leader${key}, which asks for the votes and counts them in ${quoted(moves.slice(0, 1))}.`;
     case "executor":
+      if (stages !== undefined) return `Move ${moved} of ${role} to an executor.`;
       return `Move ${moved} of ${role} to an executor: make the code that applies a command a \`@Stage()\` method, and move it. Partition the executor by the key of the commands.`;
     case "partitions": {
       const contents = moves.length === 0 ? "" : `, which has ${moved},`;
@@ -88,11 +116,12 @@ export function renderRefusals(refusals: readonly Diagnostic[], { sources, colou
 }
 
 /** Gives the refusals of a prediction the form that diagnostics have in all JSON output. */
-export function refusalsToJson({ blocked, limit }: Prediction, { name }: Sources): object {
+export function refusalsToJson({ blocked, limit, refusedStages }: Prediction, { name }: Sources): object {
   const convert = (refusal: Diagnostic) => diagnosticToJson(refusal, name);
   const steps = blocked?.steps.map((step) => ({ ...step, refusals: step.refusals.map(convert) }));
   return {
     blocked: blocked && { ...blocked, steps },
+    refusedStages: refusedStages?.map((refused) => ({ ...refused, refusals: refused.refusals.map(convert) })),
     limit: limit && { ...limit, refusal: limit.refusal && convert(limit.refusal) },
   };
 }

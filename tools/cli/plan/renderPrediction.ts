@@ -12,7 +12,13 @@ import {
 import { TOLERANCE } from "../../performance/optimizer/allocate.ts";
 import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
 import { printMicroseconds } from "../../performance/printMicroseconds.ts";
-import { placeOf, renderBlockedSteps, renderRefusals, type RefusalStyle } from "./renderBlockedSteps.ts";
+import {
+  placeOf,
+  renderBlockedSteps,
+  renderRefusals,
+  renderRefusedStages,
+  type RefusalStyle,
+} from "./renderBlockedSteps.ts";
 import { describeImbalance, describeWorkload, printShare } from "./renderThreads.ts";
 
 export interface RenderOptions extends RefusalStyle {
@@ -48,6 +54,7 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
     ].join("\n"),
     prediction.withMoreMachines === null ? renderClosest(prediction) : "",
     prediction.claim === undefined ? "" : renderClaim(prediction.claim, colours),
+    renderRefusedStages(prediction, options),
     limit === null ? "" : renderLimit(limit, options),
     suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
     blocked === null ? "" : renderBlockedSteps(blocked, best.speedup, options),

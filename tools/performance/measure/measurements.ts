@@ -252,6 +252,12 @@ export interface HandlerProfile {
   readonly columns: { readonly [column: string]: readonly HotValue[] };
   /** The calls of each pure function, if there are any. `microseconds` includes their time. */
   readonly pure?: { readonly [name: string]: PureCalls };
+  /** The calls of each stage, if there are any. All other counts and times include them. */
+  readonly stages?: { readonly [name: string]: StageCalls };
+}
+
+export interface StageCalls extends Pick<HandlerProfile, "microseconds" | "bytes" | "columns"> {
+  readonly calls: number;
 }
 
 export interface PureCalls {

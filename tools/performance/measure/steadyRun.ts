@@ -8,7 +8,7 @@ import type { DeployedInstance, Deployment, Message } from "../../../runtime/ind
 import type { StateObserver } from "../../simulator/observe/stateObserver.ts";
 import { entry } from "../../collections.ts";
 import { Station, type Input } from "./station.ts";
-import type { CallPure } from "../../../decorators/ambient.ts";
+import { ambient, type CallPure } from "../../../decorators/ambient.ts";
 
 /** A run consists of this many windows, with equal numbers of commands and one virtual second each. */
 export const WINDOWS = 6;
@@ -35,6 +35,7 @@ export interface Load {
 export interface Probe {
   readonly observer?: StateObserver;
   readonly callPure?: CallPure;
+  readonly onStage?: typeof ambient.onStage;
   /** Makes each input a turn of the host, so that its messages are sent before `applied`. */
   readonly separatesActivations?: true;
   readonly beginTurn?: (station: Station) => void;
@@ -98,7 +99,12 @@ export function inFlightOf({ commands, inFlight }: Load): number {
 
 /** @throws Stalled when no command completes for a long virtual time. */
 export function steadyRun(deployment: Deployment, load: Load, probe: Probe): RunSummary {
-  return new SteadyRun(deployment, load, probe).run();
+  ambient.onStage = probe.onStage;
+  try {
+    return new SteadyRun(deployment, load, probe).run();
+  } finally {
+    ambient.onStage = undefined;
+  }
 }
 
 class SteadyRun {

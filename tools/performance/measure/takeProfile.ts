@@ -1,6 +1,7 @@
 /** Profiles the original protocol. One run times the handlers, and another counts, because counting slows them down. */
 import {
   decodePayload,
+  encodePayload,
   type Deployment,
   type DeployedInstance,
   type Message,
@@ -101,13 +102,17 @@ interface Timed {
   readonly totalMicroseconds: number;
   /** Returns the microseconds per command of each handler. */
   readonly of: (instance: DeployedInstance) => ReadonlyMap<string, number>;
-  /** Returns the part of that time that each pure function takes, by {@link callKey}. */
+  /** Returns the part of that time that each pure function and each stage takes, by {@link callKey}. */
   readonly ofCalls?: Timed["of"];
   readonly rangeOf: (instance: DeployedInstance) => readonly [number, number];
 }
 
 function callKey(handler: string, pure: string): string {
   return `${handler} ${pure}`;
+}
+
+function stageKey(handler: string, stage: string): string {
+  return callKey(handler, `stage ${stage}`);
 }
 
 /** The microseconds of each instance, by handler or by call. */
@@ -131,10 +136,15 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
     [];
   let [times, calls, begun] = [empty(), empty(), cpuTime()];
   const laps: { readonly name: string; readonly before: number; readonly inside: number }[] = [];
+  const inStages = new Map<string, number>();
   steadyRun(
     deployment,
     { commands, inFlight: Infinity },
     {
+      onStage: (name) => {
+        const start = performance.now();
+        return () => add(inStages, name, (performance.now() - start) * 1000);
+      },
       beginTurn: () => void stopwatch.lap(),
       callPure: outermost((name, _, compute) => {
         const before = stopwatch.lap();
@@ -150,8 +160,12 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
           add(calls[number] as Map<string, number>, callKey(handler, name), inside);
         }
         add(times[number] as Map<string, number>, handler, elapsed);
-        if (variants.length + laps.length > 0) stopwatch.lap();
+        // `elapsed` omits the time in which another process had the core.
+        for (const [name, inside] of inStages)
+          add(calls[number] as Map<string, number>, stageKey(handler, name), Math.min(inside, elapsed));
+        if (variants.length + laps.length + inStages.size > 0) stopwatch.lap();
         laps.length = 0;
+        if (inStages.size > 0) inStages.clear();
       },
       endTurn: ({ host }) => add(times[host.instance.number] as Map<string, number>, END_OF_TURN, stopwatch.lap()),
       endWindow: (completed) => {
@@ -218,6 +232,7 @@ class HandlerCounts {
   readonly paths = new Map<string, number>();
   readonly columns = new Map<string, Occurrences>();
   readonly pure = new Map<string, CallCounts[]>();
+  readonly stages = new Map<string, { calls: number; bytes: number; readonly columns: Map<string, Occurrences> }>();
 }
 
 /** Counts what each handler of each instance does in the measured windows. */
@@ -234,6 +249,7 @@ class Counter implements Probe {
   #accesses: StateUse[] = [];
   #sent: Message[] = [];
   #calls: (readonly [name: string, counts: CallCounts])[] = [];
+  #stages: (readonly [name: string, payload: Uint8Array])[] = [];
 
   constructor(
     private readonly variants: readonly Variant[],
@@ -252,7 +268,11 @@ class Counter implements Probe {
     this.#accesses = [];
     this.#sent = [];
     this.#calls = [];
+    this.#stages = [];
   };
+
+  readonly onStage = (name: string, payload: object): undefined =>
+    void this.#stages.push([name, encodePayload(payload)]);
 
   readonly callPure = outermost((name, operands, compute) => {
     const result = compute();
@@ -308,6 +328,12 @@ class Counter implements Probe {
     counts.totals.timers += station.counts.timers - this.#before.timers;
     counts.totals.records += station.counts.records - this.#before.records;
     for (const [name, call] of this.#calls) entry(counts.pure, name, () => []).push(call);
+    for (const [name, payload] of this.#stages) {
+      const stage = entry(counts.stages, name, () => ({ calls: 0, bytes: 0, columns: new Map() }));
+      stage.calls++;
+      stage.bytes += payload.length;
+      this.#countValues(stage.columns, columnsIn(decodePayload(payload), []));
+    }
     for (const { path, isWrite } of this.#accesses) {
       const { field } = path;
       add(counts.operations, field, 1);
@@ -332,8 +358,12 @@ class Counter implements Probe {
     counts.totals.keyed++;
     const received = new Map([["from.id", from.id], ...columnsIn(decodePayload(payload), [])]);
     for (const outgoing of this.#sent) noteCopies(counts.copies, received, outgoing);
-    for (const [column, value] of received) {
-      const values = entry(counts.columns, column, () => new Map());
+    this.#countValues(counts.columns, received);
+  }
+
+  #countValues(columns: Map<string, Occurrences>, message: Iterable<readonly [string, Value]>): void {
+    for (const [column, value] of message) {
+      const values = entry(columns, column, () => new Map());
       const seen = entry(values, value, () => ({ count: 0, first: this.#window, last: 0 }));
       seen.count++;
       seen.last = this.#window;
@@ -359,7 +389,14 @@ class Counter implements Probe {
           bytes: total("bytes"),
         };
       });
+      const stages = record(counts.stages, (stage, called) => ({
+        calls: per(stage.calls),
+        bytes: per(stage.bytes),
+        microseconds: callTimes?.get(stageKey(name, called)) ?? 0,
+        columns: record(stage.columns, (values) => findHotValues(values, stage.calls, this.#commands)),
+      }));
       return {
+        ...(counts.stages.size > 0 && { stages }),
         ...(counts.pure.size > 0 && { pure }),
         activations: per(activations),
         ...(periodic > 0 && {

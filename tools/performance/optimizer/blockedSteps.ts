@@ -9,6 +9,10 @@ import {
   columnsOfMessage,
   type ComponentRequest,
   countsVotes,
+  findMissingStages,
+  type OpenProject,
+  proxyOf,
+  sketchProxy,
   keepingOrder,
   keyedAccesses,
   mapsOf,
@@ -30,6 +34,7 @@ import {
   findHandler,
   type Handler,
   isSameSpan,
+  memoise,
   overlap,
   type Span,
 } from "../../../plugin/model/index.ts";
@@ -56,9 +61,10 @@ const KEYED = { likely: 0.9, possible: 0.4 };
 const MOST_SKEW = 0.5;
 
 /** After any other edit, the refusal of a role's second step would describe code that has changed. */
-const INDEPENDENT: readonly ScalingEdit[] = ["collector", "executor"];
+const INDEPENDENT: readonly ScalingEdit[] = ["collector", "executor", "proxy-leader"];
 
 export interface Outlook {
+  readonly open: OpenProject;
   readonly roles: readonly SearchedRole[];
   /** The legal plans of each role, including those that need an unordered network. */
   readonly options: Options;
@@ -102,7 +108,7 @@ export function findBlockedSteps(outlook: Outlook): BlockedSteps | null {
       taken.every((step) => step.role !== role || areIndependent(step.edit, edit));
     const edited = taken.map(({ role }) => role).filter((role) => !INDEPENDENT.some((edit) => mayFollow(role, edit)));
     const bottleneck = bottleneckOf(roles, current, edited);
-    const found = bottleneck && bestRefused(bottleneck, suppliedColumns(roles), mayFollow);
+    const found = bottleneck && bestRefused(outlook.open, bottleneck, suppliedColumns(roles), mayFollow);
     if (bottleneck === undefined || found === undefined) break;
     const { searched } = bottleneck;
     steps = [...steps, found.step];
@@ -116,7 +122,12 @@ export function findBlockedSteps(outlook: Outlook): BlockedSteps | null {
 }
 
 function areIndependent(first: ScalingEdit, second: ScalingEdit): boolean {
-  return first !== second && INDEPENDENT.includes(first) && INDEPENDENT.includes(second);
+  return (
+    first !== second &&
+    [first, second].includes("executor") &&
+    INDEPENDENT.includes(first) &&
+    INDEPENDENT.includes(second)
+  );
 }
 
 /** Tests whether an option needs a declaration that some messages have no order. */
@@ -160,6 +171,7 @@ function withSketch(searched: SearchedRole, options: readonly RoleOption[], sket
 
 /** Returns the refused step that relieves the bottleneck most. */
 function bestRefused(
+  open: OpenProject,
   bottleneck: Site,
   supplied: readonly string[],
   mayFollow: (role: string, edit: ScalingEdit) => boolean,
@@ -181,13 +193,24 @@ function bestRefused(
     .map((candidate) => ({ ...candidate, left: costAt(candidate.site, candidate.sketch) }))
     .filter(({ left }) => costAt(bottleneck) / left >= LEAST_GAIN)
     .sort((a, b) => Number(a.isDoubtful === true) - Number(b.isDoubtful === true) || a.left - b.left);
+  const { protocol, role } = searched;
+  const stagesOf = memoise(({ edit, request: { name, moves = [] } }: Candidate) =>
+    edit === "partitions" || edit === "collector"
+      ? undefined
+      : findMissingStages(open, protocol, { role, request: { name, moves } }),
+  );
   for (const candidate of relieving) {
     const { edit, request, sketch, site, left, shared = [] } = candidate;
     const refusals = refusalsOf(site, candidate, left);
     if (refusals.length === 0) continue;
+    const stages = stagesOf(candidate);
+    // An edit that Riven has checked beats one that it can only describe. A proxy leader has no other kind.
+    const rival = edit === "collector" ? "proxy-leader" : edit;
+    const hasRival = (): boolean => relieving.some((other) => other.edit === rival && stagesOf(other) !== undefined);
+    if (stages === undefined && (edit === "proxy-leader" || hasRival())) continue;
     const { name: component, moves = [], by = null } = request;
     return {
-      step: { role: searched.role.name, edit, component, moves, by, refusals, shared, guide: guideTo(edit) },
+      step: { role: searched.role.name, edit, component, moves, by, refusals, shared, stages, guide: guideTo(edit) },
       sketch,
     };
   }
@@ -259,7 +282,12 @@ function collectors({ searched: { protocol, role, profile }, handlers }: Site): 
     );
     const request = { name: "collector", moves: [handler.name], ...(by !== undefined && { by }) };
     const sketch = sketchCollector(request.name, { handler, effects }, by);
-    return [{ edit: "collector", request, sketch, shared: sharedStateOf(role, handler) }];
+    const { sends, parts } = proxyOf(protocol, role, handler);
+    const proxy = { ...request, name: "proxy", moves: [handler.name, ...sends] };
+    return [
+      { edit: "collector", request, sketch, shared: sharedStateOf(role, handler) },
+      { edit: "proxy-leader", request: proxy, sketch: sketchProxy(proxy.name, handler, parts, by) },
+    ];
   });
 }
 
@@ -299,7 +327,7 @@ function executors({ searched: { protocol, role }, handlers }: Site): readonly C
     .map(({ fields, parts }) => ({
       edit: "executor",
       request: { name: "executor", moves: fields },
-      sketch: sketchDownstream("executor", parts, "ordered"),
+      sketch: sketchDownstream("executor", parts, { channel: "ordered", isSketchedExecutor: true }),
     }));
 }
 

@@ -45,6 +45,7 @@ import { busiestPartition } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
 import { findLimit, searchIfUnordered, suggest, type Fixer } from "./suggest.ts";
 import { RARE_ONE_IN } from "../../simulator/workload/generateDriver.ts";
+import { separateStages } from "./separateStages.ts";
 
 /** Ends a search in which the compiler refuses one plan after another. */
 const MOST_CAVEATS = 10;
@@ -91,9 +92,10 @@ export interface Optimized {
 export async function optimize(request: Request): Promise<Optimized> {
   const { open, protocol, profile, program, inFlight, oneAddress, progress } = request;
   const conditions: Conditions = { calibration: profile.calibration, inFlight, hops: profile.hops };
-  const profiled = profiledRoles(protocol, profile, { oneAddress, isUnordered: declaresUnordered(open) });
+  const limits = { oneAddress, isUnordered: declaresUnordered(open) };
+  const profiled = profiledRoles(protocol, profile, limits);
   const nodes = total(profiled, (one) => one.profile.nodes);
-  const existing = request.existing && priceExisting(profiled, request.existing, conditions);
+  const existing = priceExistingPlan(request, limits, conditions);
   const widest = Math.max(CURVE.least, CURVE.perNode * nodes);
   const budget = request.machines === "existing" ? (existing?.machines ?? nodes) : (request.machines ?? widest);
   if (budget < nodes) throw tooFewMachines(budget, profiled);
@@ -158,16 +160,10 @@ export async function optimize(request: Request): Promise<Optimized> {
   caveats.push(...profiled.filter(isWhole).flatMap(askForPredictors));
   const entries = winner === found ? (claimed?.unordered ?? []) : [];
   if (winner === found && entries.length === 0) caveats.push(...caveatsOfOrder(found, profiled));
-  const suggestions = suggest({
-    roles,
-    unordered: optionsOf(unordered),
-    best: found,
-    speedup: speedupOf(found),
-    budget,
-    conditions,
-    fix,
-  });
-  const refused = findBlockedSteps({ roles, options: optionsOf(unordered), original, budget, horizon, conditions });
+  const situation = { roles, best: found, speedup: speedupOf(found), budget, conditions, fix };
+  const suggestions = suggest({ ...situation, unordered: optionsOf(unordered) });
+  const outlook = { open, roles, original, budget, horizon, conditions };
+  const refused = findBlockedSteps({ ...outlook, options: optionsOf(unordered) });
   const blocked = refused !== null && isWorthAnEdit(refused, best.speedup, suggestions) ? refused : null;
   const prediction: Prediction = {
     nodes,
@@ -199,6 +195,15 @@ export async function optimize(request: Request): Promise<Optimized> {
   const keepsExisting = winner !== found && winner !== original;
   const file = keepsExisting || winner === original ? undefined : planFile(open, protocol, text);
   return { prediction, file, keepsExisting, violation };
+}
+
+/** The existing plan has an analysis of its own, because it may move other stages. */
+function priceExistingPlan(
+  { existing, profile }: Request,
+  limits: Parameters<typeof profiledRoles>[2],
+  conditions: Conditions,
+): Allocation | undefined {
+  return existing && priceExisting(profiledRoles(existing.protocol, profile, limits), existing, conditions);
 }
 
 function optionsOf(roles: readonly SearchedRole[]): readonly (readonly RoleOption[])[] {
@@ -321,7 +326,9 @@ export function profiledRoles(
 ): readonly ProfiledRole[] {
   return protocol.roles.flatMap((role) => {
     const profile = Object.hasOwn(roles, role.name) ? roles[role.name] : undefined;
-    return profile === undefined ? [] : [{ protocol, role, profile, calibration, ...limits }];
+    return profile === undefined
+      ? []
+      : [{ protocol, role, profile: separateStages(role, profile), calibration, ...limits }];
   });
 }
 

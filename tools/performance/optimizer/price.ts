@@ -34,6 +34,12 @@ const STATEFUL = 1.7;
  */
 const GUESSED_SHARE = 1.25;
 
+/**
+ * The handlers of a durable protocol take up to this multiple of their prices. Until a stage lets the profile measure
+ * a state machine, the time beyond that counts as the state machine's.
+ */
+const USUAL_EXCESS = 4;
+
 /** The way in which work is distributed over partitions. */
 type Spread =
   /** By the hash of keys. The keys that are not hot spread evenly. */
@@ -243,7 +249,13 @@ function priceFragments(
   });
   const price = total(counted, (one) => one.price);
   // Time beyond the prices belongs to the functions that the handler calls, if there are any.
-  const computation = entry.functions === undefined ? 0 : Math.max(0, handler.microseconds - price);
+  const stage = fragments.find(({ forward }) => forward?.callers !== undefined);
+  const executor = fragments.find(({ forward }) => forward?.isSketchedExecutor);
+  const explained = executor === undefined ? price : USUAL_EXCESS * price;
+  const isLocated = stage === undefined && (entry.functions ?? executor) !== undefined;
+  const computation = isLocated ? Math.max(0, handler.microseconds - explained) : 0;
+  const shareOfComputation = (fragment: HandlerFragment): number =>
+    executor === undefined ? Math.min(1, GUESSED_SHARE * (fragment.functions ?? 0)) : Number(fragment === executor);
   const forwardCost = ({ fragment, activations, messages, bytes }: (typeof counted)[number]): number => {
     if (fragment.forward === undefined) return 0;
     const size = Math.max(handler.bytes / handler.activations, messages === 0 ? 0 : bytes / messages);
@@ -254,14 +266,14 @@ function priceFragments(
   return counted.map((one) => {
     const { fragment, activations } = one;
     const forwards = fragment === entry ? counted.slice(1) : [one];
-    const share = price === 0 ? Number(fragment === entry) : one.price / price;
+    const share = price === 0 || stage !== undefined ? Number(fragment === (stage ?? entry)) : one.price / price;
     return {
       fragment,
       handler,
       activations,
       microseconds:
         (handler.microseconds - computation) * share +
-        computation * Math.min(1, GUESSED_SHARE * (fragment.functions ?? 0)) +
+        computation * shareOfComputation(fragment) +
         inTransport(one.messages, one.bytes, calibration) +
         inLog(one.records, calibration) +
         total(forwards, forwardCost),
@@ -328,7 +340,7 @@ function withFront(
 /** Estimates how often a fragment runs, from the effects that it contains. */
 function activationsOf(handler: HandlerProfile, fragment: HandlerFragment, sent: number): number {
   const { forward, isRepeated, sends, writes, reads } = fragment;
-  if (forward === undefined) return handler.activations;
+  if (forward === undefined || forward.callers !== undefined) return handler.activations;
   // The later sends of a cut happen in its continuations.
   if (forward.handOff !== undefined)
     return activationsWith(

@@ -47,6 +47,11 @@ it.each([
   );
 });
 
+it("asks for the decorator if a plan moves a plain method", () => {
+  const [error] = checkFixture(serverFixture(`${KEYS} ${PUT} ${COUNT.replace("@Stage()", "")}`, PLAN)).errors;
+  expect(error?.help).toBe("put `@Stage()` on the method `apply`, so that it can move.");
+});
+
 it("refuses a parameter that is not plain data", () => {
   const stage = "@Stage() private apply(done: () => void): void { done(); }";
   expect(codesOf(`@On() put(m: { n: number }): void { this.apply(() => void m); } ${stage}`, PLAN)).not.toEqual([]);

@@ -5,7 +5,8 @@ import { compileProject, type OpenProject, openProject, type Prediction } from "
 import { deploy, type SystemDefinition } from "../../../../runtime/index.ts";
 import type { Prices, Profile, Variant, Workload } from "../../../../tools/performance/measure/measurements.ts";
 import { takeProfile } from "../../../../tools/performance/measure/takeProfile.ts";
-import { optimize, type Optimized, type Request } from "../../../../tools/performance/optimizer/optimize.ts";
+import { optimizeWithStages } from "../../../../tools/performance/optimizer/optimizeWithStages.ts";
+import type { Optimized, Request } from "../../../../tools/performance/optimizer/optimize.ts";
 import { programOf } from "../../../../tools/performance/optimizer/profile.ts";
 import { generateSystem } from "../../../../tools/simulator/workload/generateSystem.ts";
 import { renderPrediction } from "../../../../tools/cli/plan/renderPrediction.ts";
@@ -36,7 +37,7 @@ export function untimed(commands: number): Parameters<typeof takeProfile>[2] {
 
 /**
  * An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. For a
- * pure function, `extra` is its part of that time.
+ * pure function, `extra` is its part of that time. A stage adds its own.
  */
 export function fixedProfile(
   system: SystemDefinition,
@@ -54,7 +55,12 @@ export function fixedProfile(
         ...one,
         microseconds: one.calls * (extra[called] ?? 0),
       })),
+      stages: mapValues(handler.stages ?? {}, (one, stage) => ({
+        ...one,
+        microseconds: one.calls * (extra[stage] ?? 0),
+      })),
       microseconds:
+        sum(Object.entries(handler.stages ?? {}).map(([stage, { calls }]) => calls * (extra[stage] ?? 0))) +
         handler.activations * (1 + (extra[name] ?? 0)) +
         sum(Object.values(handler.sends).map(({ messages }) => messages)) +
         sum(Object.values(handler.operations)) / 5,
@@ -85,7 +91,8 @@ export function plannerFor(
   extra?: { readonly [handler: string]: number },
 ): Planner {
   const compiled = compileProject(open, { emit: false });
-  const { protocol } = compiled;
+  const movesStages = compiled.protocol.roles.some(({ encapsulations }) => encapsulations !== undefined);
+  const { protocol } = movesStages ? compileProject({ ...open, plan: undefined }, { emit: false }) : compiled;
   const program = programOf(open, protocol, 16);
   const { spec } = program.workload.generated as NonNullable<Workload["generated"]>;
   const profile = fixedProfile(
@@ -102,7 +109,7 @@ export function plannerFor(
     triesFixes: false,
     progress: () => undefined,
   };
-  return (options) => optimize({ open, protocol, existing, program, profile, ...defaults, ...options });
+  return (options) => optimizeWithStages({ open, protocol, existing, program, profile, ...defaults, ...options });
 }
 
 /** Prints each component as `Role.name: moves by key × partitions`. */

@@ -109,6 +109,9 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: 'this.house.enter({ room: "lobby" });',
     },
   },
+  RVN230: {
+    client: { request: 'this.replica.put({ key: "a" });' },
+  },
   RVN241: {
     client: {
       request: 'this.cloakroom.leave({ colour: "red" });',

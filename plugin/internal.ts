@@ -144,3 +144,4 @@ export {
 } from "./withPlan.ts";
 export { describeAhead } from "./describe/describeAhead.ts";
 export { analyseWithStages, type ComponentWithStages, componentsWithStages, findMissingStages } from "./withStages.ts";
+export { STAGE_CAUTION } from "./frontend/propose/printStages.ts";

@@ -131,7 +131,7 @@ export interface BlockedStep {
   /** For a collector, the state that ties its handler to the rest of the role. */
   readonly shared: readonly SharedField[];
   /** The stages with which the compiler has accepted the step, if Riven could write them. */
-  readonly stages?: readonly Pick<PrintedStage, "name" | "span" | "lastLine" | "head">[] | undefined;
+  readonly stages?: readonly Pick<PrintedStage, "name" | "span" | "instruction">[] | undefined;
   /** The section of the guide that shows the edit. */
   readonly guide: string;
 }

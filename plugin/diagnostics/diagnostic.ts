@@ -32,6 +32,8 @@ export interface Fix {
   readonly revealsOrder?: true;
   /** The component of the plan whose move the fix makes legal. Its refusal hides the verdicts on the later steps. */
   readonly decouples?: Span | undefined;
+  /** Replaces the help of the diagnostic, which has not been tried, if this is its best fix. */
+  readonly help?: string;
 }
 
 /** An edit of a plan that may remove a refusal. `separate` adds an unpartitioned component. */

@@ -18,10 +18,6 @@ const MAX_CHECKED_PER_DIAGNOSTIC = 8;
 
 const MAX_OFFERED = 3;
 
-/** Replaces the help of a rule, which has not been tried, if a stage is the best fix that has. */
-const STAGE_HELP =
-  "put the code that moves into a `@Stage()` method, and name that in `moves`. Its callers can stay as they are.";
-
 /**
  * Drops the fixes that the validators have attached, if they would add a type error. Usually one test covers all of
  * them.
@@ -95,7 +91,6 @@ export function offerFixes(
       if (confirmed !== undefined) fixes.push(confirmed);
     }
     if (fixes.length === 0) return diagnostic;
-    const needsStage = fixes[0]?.decouples !== undefined;
-    return { ...diagnostic, ...(needsStage && { help: STAGE_HELP }), fixes: [...diagnostic.fixes, ...fixes] };
+    return { ...diagnostic, help: fixes[0]?.help ?? diagnostic.help, fixes: [...diagnostic.fixes, ...fixes] };
   });
 }

@@ -4,7 +4,7 @@ import { names } from "../analysis/quote.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import { isError, type Diagnostic, type Edit, type Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { printStages, type MovedCode, type PrintedStage } from "../frontend/propose/printStages.ts";
+import { printStages, STAGE_CAUTION, type MovedCode, type PrintedStage } from "../frontend/propose/printStages.ts";
 import { effectsIn, findHandler, memberOfField, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { handlersNamed } from "../model/variants.ts";
@@ -33,7 +33,9 @@ function proposeFor(role: Role, component: RequestedComponent, context: FixConte
       { span: spanIn(context, first.span.file, first.span.start, last.span.end), newText: moves.join(", ") },
       ...renameKey(component, stages, proposed.moves.slice(stages.length)),
     ],
+    addsAssumption: true,
     decouples: component.span,
+    help: `${stages.map(({ instruction }) => instruction).join("; ")}. Then write \`moves: [${moves.join(", ")}]\`. ${STAGE_CAUTION}`,
   };
 }
 

@@ -11,10 +11,9 @@
  * The result is only a proposal. The compiler checks the class that has the stages.
  */
 import { ts } from "ts-morph";
-import { MUTATORS } from "../../../decorators/constants.ts";
 import { encloses, scopeOf, type LocalDeclaration } from "../regions/locals.ts";
 import { exitsOf, hasAwait, isTail } from "../regions/statements.ts";
-import { callOf, isAssigned } from "../syntax/references.ts";
+import { isAssigned, isChanged } from "../syntax/references.ts";
 import { childrenOf, nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 
@@ -186,17 +185,6 @@ function endsWith(exit: ts.Statement, last: ts.Statement): boolean {
   const endsLoop =
     ts.isBlock(parent) && parent.statements.at(-1) === last && ts.isIterationStatement(parent.parent, false);
   return ts.isContinueStatement(exit) && !exit.label && endsLoop;
-}
-
-/** Tests for a write to a variable or to a part of it, which would go to the copy that a stage gets. */
-function isChanged(node: ts.Node): boolean {
-  const { parent } = node;
-  const isMutator =
-    ts.isPropertyAccessExpression(node) && [...MUTATORS.values()].flat().includes(node.name.text) && callOf(node);
-  if (isAssigned(node) || ts.isDeleteExpression(parent) || isMutator) return true;
-  const isPart =
-    ts.isPropertyAccessExpression(parent) || ts.isElementAccessExpression(parent) || ts.isNonNullExpression(parent);
-  return isPart && parent.expression === node && isChanged(parent);
 }
 
 function isHelper(member: ts.ClassElement): member is ts.MethodDeclaration {

@@ -13,15 +13,17 @@ import { nodeAround } from "../syntax/walk.ts";
 import { findStages, nameOf, type FoundStage, type StageRequest } from "./findStages.ts";
 import { freshName, importNames, insertAt, marginOf, replaceRange, styleOf } from "./sourceStyle.ts";
 
+/** What a stage changes in code that was not one. Only the author knows whether the protocol relies on it. */
+export const STAGE_CAUTION =
+  "Check that nothing relies on the difference: a stage gets copies of its arguments, which must have their declared types, and its exception does not reach its caller.";
+
 export interface PrintedStage {
   readonly name: string;
   /** Each parameter, and its properties in the form `command.key`. */
   readonly columns: readonly string[];
-  /** The statements of the stage, and the last line of those. */
+  /** Where the edit begins, and what it is, for an author who makes it by hand. */
   readonly span: Span;
-  readonly lastLine: number;
-  /** The head of the new method. Undefined if a method only gets the decorator. */
-  readonly head?: string;
+  readonly instruction: string;
 }
 
 interface Parameter {
@@ -62,12 +64,11 @@ export function printStages(
       name,
       ...type.getProperties().map((property) => `${name}.${property.name}`),
     ]);
-    const place = {
-      span: spanOf(isMethod ? member : stage.statements[0], root),
-      lastLine: file.getLineAndCharacterOfPosition(Math.max(...stage.statements.map(({ end }) => end))).line + 1,
-    };
-    if (isMethod)
-      return { name: nameOf(member), columns, ...place, edits: [insertAt(file, member.getStart(), "@Stage() ")] };
+    const span = spanOf(isMethod ? member : stage.statements[0], root);
+    if (isMethod) {
+      const edits = [insertAt(file, member.getStart(), "@Stage() ")];
+      return { name: nameOf(member), columns, span, instruction: `put \`@Stage()\` on \`${nameOf(member)}\``, edits };
+    }
     const caller = ts.isMethodDeclaration(member) ? nameOf(member).replace("#", "") : "run";
     const name = freshName(`${caller}In${component.charAt(0).toUpperCase()}${component.slice(1)}`, (used) =>
       taken.has(used),
@@ -77,7 +78,10 @@ export function printStages(
       (each) => `${each.name}: ${checker.typeToString(each.type, member, ts.TypeFormatFlags.NoTruncation)}`,
     );
     const head = `@Stage() private ${name}(${declared.join(", ")}): void`;
-    return { name, columns, ...place, head, edits: extract(stage, name, head, parameters) };
+    const last = file.getLineAndCharacterOfPosition(Math.max(...stage.statements.map(({ end }) => end))).line + 1;
+    const lines = last === span.line ? `line ${String(last)}` : `lines ${String(span.line)} to ${String(last)}`;
+    const instruction = `move ${lines} into \`${head}\`, and call that`;
+    return { name, columns, span, instruction, edits: extract(stage, name, head, parameters) };
   });
   const isImported = checker.resolveName("Stage", file, ts.SymbolFlags.All, true) !== undefined;
   const imports = isImported ? [] : [importNames(file, "riven", ["Stage"])];

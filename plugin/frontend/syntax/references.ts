@@ -1,5 +1,6 @@
 /** Classifies identifiers by their position in the syntax tree. */
 import { ts } from "ts-morph";
+import { MUTATORS } from "../../../decorators/constants.ts";
 
 /** Tests whether an identifier declares or refers to a name in a scope, as opposed to a property or a label. */
 export function isReference(identifier: ts.Identifier): boolean {
@@ -34,6 +35,17 @@ export function isAssigned(node: ts.Node): boolean {
   if (ts.isPropertyAssignment(parent)) return parent.initializer === node && isAssigned(parent.parent);
   if (ts.isSpreadAssignment(parent) || ts.isSpreadElement(parent)) return isAssigned(parent.parent);
   return (ts.isArrayLiteralExpression(parent) || isWrapper(parent)) && isAssigned(parent);
+}
+
+/** Tests for a direct write to a variable or to a part of it. */
+export function isChanged(node: ts.Node): boolean {
+  const { parent } = node;
+  const isMutator =
+    ts.isPropertyAccessExpression(node) && [...MUTATORS.values()].flat().includes(node.name.text) && callOf(node);
+  if (isAssigned(node) || ts.isDeleteExpression(parent) || isMutator) return true;
+  const isPart =
+    ts.isPropertyAccessExpression(parent) || ts.isElementAccessExpression(parent) || ts.isNonNullExpression(parent);
+  return isPart && parent.expression === node && isChanged(parent);
 }
 
 export function isAssignmentOperator(kind: ts.SyntaxKind): boolean {

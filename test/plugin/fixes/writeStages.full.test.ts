@@ -1,5 +1,6 @@
 import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { isError } from "../../../plugin/diagnostics/diagnostic.ts";
+import { textsOf, withEdits } from "../../../plugin/frontend/project/withEdits.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 
@@ -54,11 +55,12 @@ export const network = "unordered";
   };
 }
 
-/** Returns the protocol and the plan after `--fix`, which must leave no error. */
+/** Returns the protocol and the plan after the first fix, which must leave no error. */
 function fix(files: ReturnType<typeof replica>): string {
-  const { result, changed } = applyFixes(openInMemory(files));
-  expect(result.diagnostics.filter(isError).map(({ message }) => message)).toEqual([]);
-  return changed.map(({ text }) => text).join("");
+  const open = openInMemory(files);
+  const edited = withEdits(open, compileProject(open, { fixes: true }).diagnostics[0]?.fixes[0]?.edits ?? []);
+  expect(compileProject(edited).diagnostics.filter(isError)).toEqual([]);
+  return [...textsOf(edited).values()].join("");
 }
 
 function titlesOf(files: ReturnType<typeof replica>): readonly string[] {
@@ -99,6 +101,10 @@ it("says in the help that a stage would do", () => {
   const files = replica("this.store.set(entry.key, entry.value);");
   const [refusal] = compileProject(openInMemory(files), { fixes: true }).diagnostics;
   expect(refusal).toMatchObject({ code: "RVN209", help: expect.stringContaining("@Stage()") as unknown });
+});
+
+it("leaves the fix to the author, because a caller may rely on an exception or on a shared argument", () => {
+  expect(applyFixes(openInMemory(replica("this.store.set(entry.key, entry.value);"))).applied).toEqual([]);
 });
 
 it("is offered although the plan's key is then refused", () => {

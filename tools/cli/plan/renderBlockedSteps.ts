@@ -8,7 +8,7 @@ import {
   type Sources,
   wrap,
 } from "../../../plugin/diagnostics/index.ts";
-import type { BlockedStep, BlockedSteps, Prediction } from "../../../plugin/internal.ts";
+import { type BlockedStep, type BlockedSteps, type Prediction, STAGE_CAUTION } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
 
 export interface RefusalStyle {
@@ -33,16 +33,11 @@ export function renderBlockedSteps(blocked: BlockedSteps, reached: number, optio
 function renderStep(step: BlockedStep, options: RefusalStyle): readonly string[] {
   const { guide, refusals, shared, stages } = step;
   if (stages !== undefined) {
-    const edits = stages.map(({ name, span, lastLine, head }) => {
-      const lines = lastLine === span.line ? "this statement" : `the statements from here to line ${String(lastLine)}`;
-      const edit =
-        head === undefined
-          ? `put @Stage() on \`${name}\``
-          : `move ${lines} into a new method, and call that:\n    ${head}`;
-      return `  ${placeOf(span, options)}: ${edit}`;
-    });
-    const lead = `${describeStep(step)} Riven has checked the following edit. Make it, and run riven plan again. ${guide} has an example.`;
-    return [wrap(lead), edits.join("\n")];
+    const edits = stages.map(({ span, instruction }) =>
+      wrap(`${placeOf(span, options)}: ${instruction}`, "  ", "    "),
+    );
+    const lead = `${describeStep(step)} The compiler accepts that after the following edit. Make it, and run riven plan again. ${guide} has an example.`;
+    return [wrap(lead), edits.join("\n"), wrap(STAGE_CAUTION)];
   }
   if (shared.length === 0)
     return [

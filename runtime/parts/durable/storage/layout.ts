@@ -2,11 +2,12 @@
  * The layout under which durable state was written. Stored entries can be found again only with the same partition
  * counts and keys, so the data directory records them in a file that is written before the first log record.
  */
+import { hash } from "node:crypto";
 import { memberOf } from "../../../wire/routing/fieldPaths.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ComponentRoute } from "../../../wire/routing/routingTable.ts";
-import type { Definitions, RoleSchema } from "../../../../decorators/schema.ts";
+import type { Definitions, RoleSchema, Schema } from "../../../../decorators/schema.ts";
 import type { DeployedRole, Deployment, DeployedComponent } from "../../../system/deployment.ts";
 import { loggedReceivers } from "../../../system/coordinationLayout.ts";
 import { digestKeyConstants, sampleOwners } from "../../../system/placement.ts";
@@ -14,6 +15,7 @@ import type { InstanceAddress } from "../../../wire/address.ts";
 import { digest } from "../../../wire/routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
 import { checkLogPaths, findLogs } from "./instanceDirectory.ts";
+import { roleSchemaOf } from "../../../schema/roleSchema.ts";
 
 /** The id of a log, and the position in its last segment that the log is known to have reached. */
 export interface LogMark {
@@ -156,7 +158,7 @@ function storesState({ components, timers }: DeployedRole, component: DeployedCo
 }
 
 function componentLayout(
-  { table, constants }: Deployment,
+  { table, constants, schema }: Deployment,
   role: DeployedRole,
   { name, partitions, route }: DeployedComponent,
 ): ComponentLayout {
@@ -181,8 +183,33 @@ function componentLayout(
     ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
-    ...(route.logged !== undefined && { logged: route.logged }),
+    ...(route.logged !== undefined && { logged: withSchemas(route.logged, role.name, name, table, schema) }),
   };
+}
+
+/**
+ * Adds the structure of the forwarded values to their digest, which has only the names of their types. The values of a
+ * forward that is no stage's come from the messages and from the state, so the types of all of those count.
+ */
+function withSchemas(
+  { by, types }: NonNullable<ComponentRoute["logged"]>,
+  role: string,
+  component: string,
+  table: Deployment["table"],
+  schema: Deployment["schema"],
+): ComponentRoute["logged"] {
+  const { stages, handlers, durable } = roleSchemaOf(schema, role) ?? {};
+  const sources = Object.values(table.roles[role]?.handlers ?? {})
+    .filter((route) => route.component === component && route.logged === true)
+    .map(({ stage }) => (stage === undefined ? [handlers, durable] : stages?.[stage]));
+  const texts = new Set(sources.map((source) => JSON.stringify(source ?? null)));
+  for (const text of texts) {
+    JSON.parse(text, (_, part: Schema | null) => {
+      if (part?.kind === "reference") texts.add(JSON.stringify({ [part.name]: schema?.definitions[part.name] }));
+      return part;
+    });
+  }
+  return { by, types: `${types} ${hash("sha256", [...texts].sort().join()).slice(0, 16)}` };
 }
 
 /**

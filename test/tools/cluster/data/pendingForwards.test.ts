@@ -111,6 +111,14 @@ it.each([1, 3])("moves the pending forwards to %i partitions", async (partitions
   expect(await balancesIn(data, { partitions })).toEqual(THRICE);
 });
 
+it("refuses a version whose types have the same names, but another structure", async () => {
+  const text = JSON.stringify(built.schema);
+  const schema = JSON.parse(text.replace('"name":"accounts"', '"name":"owners"')) as typeof built.schema & object;
+  expect(JSON.stringify(schema)).not.toBe(text);
+  const data = await crashedDirectory();
+  await expect(balancesIn(data, { rewritten: { ...built, schema } })).rejects.toThrow(/forwards other values/);
+});
+
 it("refuses a version or a conversion that cannot apply them, until the previous version has", async () => {
   const data = await crashedDirectory();
   const convert = {

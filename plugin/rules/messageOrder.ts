@@ -74,6 +74,7 @@ import { findHandler, findRole, movedEffects, type Handler, type Protocol, type 
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { sameTerm, type Term } from "../model/term.ts";
 import { groupPairs } from "../model/unorderedMessages.ts";
+import { followersOf } from "./decoupling/causes.ts";
 import {
   describeInput,
   describeOutput,
@@ -238,16 +239,22 @@ function* forksAtEntry(
   }
 }
 
-/** Yields the conflicts between the stages that one of two inputs may call, and the other input. */
+/**
+ * Yields the conflicts between the stages to whose calls one of two inputs may lead, and the other input. While `get` waits
+ * for its watermark, a later `put` may queue a command, and a timer may apply it.
+ */
 function* conflictsThroughStages(
   role: Role,
   components: readonly Component[],
   [first, second]: readonly [ReceivingCode, ReceivingCode],
 ): Generator<OrderConflict> {
-  for (const { handler: name, callers = [] } of components.flatMap(({ forwards }) => forwards)) {
+  const mayLeadTo = ({ handler }: ReceivingCode, callers: readonly string[]): boolean =>
+    followersOf(role, new Set([handler.name])).some((name) => callers.includes(name));
+  for (const { handler: name, callers } of components.flatMap(({ forwards }) => forwards)) {
+    if (callers === undefined) continue;
     const handler = findHandler(role, name);
-    if (handler && callers.includes(first.handler.name)) yield* conflictsInState(role, { handler }, second);
-    if (handler && callers.includes(second.handler.name)) yield* conflictsInState(role, first, { handler });
+    if (handler && mayLeadTo(first, callers)) yield* conflictsInState(role, { handler }, second);
+    if (handler && mayLeadTo(second, callers)) yield* conflictsInState(role, first, { handler });
   }
 }
 

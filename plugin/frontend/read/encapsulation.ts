@@ -20,12 +20,12 @@
 import { Node, Scope, ts, type ClassDeclaration } from "ts-morph";
 import type { Encapsulation } from "../../model/protocol.ts";
 import type { OpenProject } from "../project/project.ts";
-import { thisBinder } from "../regions/statements.ts";
+import { exitsOf, thisBinder } from "../regions/statements.ts";
 import { lineageOf } from "../syntax/lineage.ts";
-import { isAssigned, referencedSymbol } from "../syntax/references.ts";
+import { isAssigned, isChanged, referencedSymbol } from "../syntax/references.ts";
 import { spanOf, spanOfOffsets } from "../syntax/source/spanOf.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { visitTree } from "../syntax/walk.ts";
+import { nodesIn, visitTree } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { isBound } from "./foreignState.ts";
 import { everyFieldDeclaration, type FieldNode } from "./readFields.ts";
@@ -112,10 +112,10 @@ function readEncapsulation(
   const self = mentionsOf(parts).find(({ name }) => name === undefined);
   const leak = self
     ? { why: "the node itself is passed on", fix: "pass on arrow functions that call its methods", node: self.node }
-    : fields
+    : (fields
         .filter((field) => insideNames.has(field.getName()))
         .map(findLeak)
-        .find((found) => found !== undefined);
+        .find((found) => found !== undefined) ?? findDivertedInitialiser(parts, inside, checker));
   if (leak !== undefined) {
     const { why, fix, node } = leak;
     const file = node.getSourceFile();
@@ -130,14 +130,38 @@ function readEncapsulation(
     return { component, encapsulation, omitted: [] };
   }
   const omitted = parts.filter((part) => !inside.has(part) && isInitialisation(part)).map(({ node }) => node);
-  const isOwn = (name: string | undefined): name is string =>
-    name !== undefined && !outsideNames.has(name) && !stageNames.has(name);
+  // The rest keeps its constructor whole. A start compares the two values of such a field.
+  const constructed = new Set(parts.map((part) => initialisedBy(part, checker)));
+  const shared = constructed.union(outsideNames).union(stageNames);
+  const isOwn = (name: string | undefined): name is string => name !== undefined && !shared.has(name);
   const [own, spans] = [[...insideNames].filter(isOwn), omitted.map((node) => spanOf(node, root))];
   return {
     component,
     encapsulation: { component: component.name, moves: [...moved], own, omitted: spans },
     omitted: omitted.map(({ compilerNode }) => compilerNode),
   };
+}
+
+/** Finds a statement of a constructor that the component would omit, although it may change what a later one assigns. */
+function findDivertedInitialiser(
+  parts: readonly Part[],
+  inside: ReadonlySet<Part>,
+  checker: ts.TypeChecker,
+): Leak | undefined {
+  const last = parts.findLastIndex((part) => inside.has(part) && Node.isStatement(part.node));
+  const changesParameter = (node: ts.Node): boolean => {
+    const declaration = ts.isIdentifier(node) ? referencedSymbol(node, checker)?.valueDeclaration : undefined;
+    const isParameter = declaration !== undefined && ts.isParameter(declaration);
+    return isParameter && ts.isConstructorDeclaration(declaration.parent) && isChanged(node);
+  };
+  const node = parts
+    .filter((part, index) => index < last && !inside.has(part) && Node.isStatement(part.node))
+    .flatMap(({ node: { compilerNode } }) => [
+      ...exitsOf(compilerNode).filter(ts.isReturnStatement),
+      ...nodesIn(compilerNode).filter(changesParameter),
+    ])[0];
+  const fix = "assign the stage's fields first, each in one statement";
+  return node && { why: "the constructor decides its initial state in several statements", fix, node };
 }
 
 function partsOf(owner: ClassDeclaration): readonly Part[] {

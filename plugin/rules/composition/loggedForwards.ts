@@ -24,6 +24,8 @@
  * - S is one instance, and receives no stateful forwards. No other component sends any to R, and R sends none.
  * - All state of R is durable. It has no one-shot timers and no continuations.
  * - No code can tell an object in the state of R from its restored copy.
+ * - R puts no object of a kind that a log cannot store into its state. That fault would undo the whole activation in the
+ *   original, and S has committed its part.
  *
  * Nothing depends on the code of S, or on how often one activation forwards.
  *
@@ -131,6 +133,16 @@ function findLostState({ role, codeOf }: Composition, { from, to }: ChannelEdge)
       label: "a crash loses the promises and the timers of this code",
       note: `${repeats}, and can do so only if its own log restores all of its state.`,
       help: `keep this code out of \`${to.name}\`.`,
+    };
+  const unstorableIn = (field: string): string | undefined => findStateField(role, field)?.copying?.unstorable;
+  const faulty = accesses.find(({ cell, write }) => write !== undefined && unstorableIn(cell.field) !== undefined);
+  if (faulty !== undefined)
+    return {
+      summary: "its write could fail after the rest has taken effect",
+      span: faulty.span,
+      label: `\`${faulty.cell.field}\` may get ${unstorableIn(faulty.cell.field) ?? ""}, which no log can store`,
+      note: `the original would undo the whole activation, but \`${from.name}\` could have confirmed it already.`,
+      help: "store plain data.",
     };
   const observed = accesses.find(({ cell }) => role.observesRestart?.fields.includes(memberOfField(cell.field)));
   if (observed === undefined) return undefined;

@@ -96,7 +96,7 @@ export class DurableHistory {
     };
     if (step.wroteRecord) this.#written.set(activation, written);
     const problem = this.#isStrict
-      ? ((hasWritten(activation) ? compareJournals([activation], step.appended) : undefined) ??
+      ? ((hasAllEntries(activation) ? compareJournals([activation], step.appended) : undefined) ??
         this.#findEarlyRelease(activation, written) ??
         (!isRound(this.#rewritten, activation)
           ? (this.#findUnstableRead(activation, step, durable) ??
@@ -363,6 +363,13 @@ function hasLoggedForwards(activation: Activation, step: number): boolean {
 /** Returns false only if a crash interrupted the activation before it logged anything. */
 export function hasWritten({ isInterrupted, fragments, undone }: Activation): boolean {
   return !isInterrupted || [...fragments, ...undone].some(({ durability }) => durability.wroteRecord);
+}
+
+/** A logged forward whose record a crash has lost never runs, and the original loses its entries with that record. */
+function hasAllEntries(activation: Activation): boolean {
+  return (
+    hasWritten(activation) && !activation.fragments.some(({ durability }) => durability.logsForwards && durability.lost)
+  );
 }
 
 /** A message need not wait for a write that its activation has only logged. */

@@ -138,3 +138,41 @@ it("refuses a plan in which a client's read could overtake its message to a call
   const { files } = serverFixture(`${KEYS} ${COUNT} ${PUT} ${get}`, '{ executor: { moves: ["apply", "get"] } }');
   expect(compileProject(openInMemory(files)).diagnostics.map(({ code }) => code)).toContain("RVN380");
 });
+
+it("refuses a plan in which a read could see a later write that a timer has applied", () => {
+  const members = `${KEYS} private readonly queue: string[] = [];
+    @On() put(m: { key: string }): void { this.queue.push(m.key); }
+    @Every(10) flush(): void { for (const key of this.queue.splice(0)) this.apply(key); }
+    @Stage() private apply(key: string): void { this.keys.add(key); }
+    @On() get(m: { key: string }, from: Ref<Client>): void { from.got({ text: String(this.keys.has(m.key)) }); }`;
+  const { files } = serverFixture(members, '{ executor: { moves: ["apply", "get"] } }');
+  expect(compileProject(openInMemory(files)).diagnostics.map(({ code }) => code)).toContain("RVN380");
+});
+
+it("refuses a durable stage that may store what no log can", () => {
+  const members = `@Durable() private readonly store = new Map<string, unknown>(); ${PUT}
+    @Stage() private apply(key: string, client: string): void { this.store.set(client, new URL(key)); }`;
+  expect(codesOf(members, PLAN)).toEqual(["RVN213"]);
+});
+
+describe("with a field that the constructor assigns", () => {
+  const members = (before: string, caller = PUT): string =>
+    `${KEYS} ${COUNT.replace(".size", ".size + this.limit")} ${caller}
+    private readonly limit: number;
+    constructor(limit = 3) { ${before} this.limit = limit; }`;
+
+  it.each(["", "if (limit < 10) limit = 10;"])("gives the stage the value of the original after `%s`", (before) =>
+    expectVerified(members(before), PLAN),
+  );
+
+  it.each(["if (limit < 10) limit = 10;", "this.limit = 0; if (limit < 10) return;"])(
+    "refuses opaque callers after `%s`",
+    (before) => {
+      const caller = PUT.replace(
+        "this.apply(m.key, from.id);",
+        "Reflect.apply(() => this.apply(m.key, from.id), undefined, []);",
+      );
+      expect(codesOf(members(before, caller), PLAN)).toContain("RVN230");
+    },
+  );
+});

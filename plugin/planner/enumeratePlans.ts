@@ -133,9 +133,9 @@ export function enumeratePlans(
   });
   // A front may be illegal only because of a partitioning, so the unpartitioned role is tried as well.
   const fronted = withFronts(role, [...all.slice(0, 1), ...plans], guide, attempt).filter(keepsEntries);
-  // No trial leaves the stages with their callers, as the protocol does without a plan.
-  const whole =
-    stageRequests(role).length === 0 ? [] : [{ requests: [{ name: "main" }], ...unrewritten(role), refusals: [] }];
+  // The role can always run as written, but no trial leaves the stages with their callers, and any plan may be refused.
+  const hasWhole = all[0]?.components.length === 1;
+  const whole = hasWhole ? [] : [{ requests: [{ name: "main" }], ...unrewritten(role), refusals: [] }];
   return { plans: [...whole, ...plans, ...fronted], isTruncated, reordering };
 }
 

@@ -7,7 +7,7 @@ import { findQuorum } from "../analysis/footprints/ties.ts";
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import type { Component, Forward, Partitioning, RoutingKey } from "../model/component.ts";
 import type { Effect } from "../model/effect.ts";
-import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { effectsIn, isStage, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { termsWithin } from "../model/term.ts";
 import { sendsOf } from "./steps.ts";
@@ -146,7 +146,9 @@ export function sharedStateOf(role: Role, handler: Handler): readonly SharedFiel
       (other) => other !== handler && inferFootprint(role, other).uses.includes(field),
     );
     const span = accesses.find(({ cell }) => cell.field === field)?.span ?? handler.nameSpan;
-    return others.length === 0 ? [] : [{ field, span, handlers: others.map(({ name }) => name) }];
+    return others.length === 0 || others.some(isStage)
+      ? []
+      : [{ field, span, handlers: others.map(({ name }) => name) }];
   });
 }
 

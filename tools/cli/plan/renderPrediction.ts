@@ -98,11 +98,11 @@ function headline({ best, nodes, budget, withMoreMachines }: Prediction): string
   return "Riven found no plan that gains enough.";
 }
 
-function outlook({ withMoreMachines: more, best, nodes, oneAddress }: Prediction): string {
+function outlook({ withMoreMachines: more, best, nodes, oneAddress, suggestions }: Prediction): string {
   if (more !== null)
     return `More machines would help: ${String(more.machines)}, for example, would give ${more.speedup.toFixed(1)}.`;
   return [
-    ...(best.machines > nodes ? ["More machines would not help."] : []),
+    ...(best.machines > nodes && suggestions.length === 0 ? ["More machines would not help."] : []),
     ...(oneAddress ? ["--one-address keeps the handlers that clients call in one process."] : []),
   ].join(" ");
 }

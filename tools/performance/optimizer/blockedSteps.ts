@@ -349,7 +349,8 @@ function lastName(column: string): string {
 }
 
 /** Lists the columns that clients supply, and under which much of the component's work accesses state. The most used comes first. */
-function partitionings({ searched, option, load, handlers }: Site, supplied: readonly string[]): readonly Candidate[] {
+function partitionings(site: Site, supplied: readonly string[]): readonly Candidate[] {
+  const { searched, option, load, handlers } = site;
   const { role, profile } = searched;
   if (handlers.some(({ handler }) => entriesOf(searched).includes(handler.name))) return [];
   const accesses = handlers.flatMap(({ handler }) =>
@@ -376,6 +377,10 @@ function partitionings({ searched, option, load, handlers }: Site, supplied: rea
   const columns = [...new Set(accesses.map(({ by }) => by))].sort(
     (a, b) => lastingUses(b) - lastingUses(a) || usesOf(mapsUnder(b)) - usesOf(mapsUnder(a)),
   );
+  const ofClients = handlers.filter(({ handler }) => hearsFromClients(searched, handler));
+  const machines = executors(site)
+    .flatMap(({ request }) => request.moves?.slice(0, 1) ?? [])
+    .filter((field) => !pending.includes(field) || usesOf([field], ofClients) === 0);
   const work = total(load.tasks, ({ microseconds }) => microseconds);
   return columns.flatMap((by): readonly Candidate[] => {
     const users = handlers.filter((own) => usesOf(mapsUnder(by), [own]) > 0).map(({ handler }) => handler.name);
@@ -386,6 +391,8 @@ function partitionings({ searched, option, load, handlers }: Site, supplied: rea
     if (share < (isSender ? KEYED.likely : KEYED.possible)) return [];
     const sketch = sketchPartitioning(load.name, by);
     const request = { name: load.name, ...option.trial.requests.find(({ name }) => name === load.name), by };
-    return [{ edit: "partitions", request, sketch, isDoubtful: isSender || share < KEYED.likely }];
+    // The sessions of a replicated log have their own rows, but share its state machine.
+    const sharesMachine = machines.some((field) => !mapsUnder(by).includes(field));
+    return [{ edit: "partitions", request, sketch, isDoubtful: isSender || sharesMachine || share < KEYED.likely }];
   });
 }

@@ -4,7 +4,53 @@ import { total } from "../../collections.ts";
 import type { HandlerProfile, RoleProfile, StageCalls, Traffic } from "../measure/measurements.ts";
 
 export function separateStages(role: Role, profile: RoleProfile): RoleProfile {
-  return role.handlers.filter(isStage).reduce((rest, stage) => separate(role, stage, rest), profile);
+  return role.handlers
+    .filter(isStage)
+    .reduce((rest, stage) => separate(role, stage, rest), joinVariants(role, profile));
+}
+
+/** A handler loses its variants if the code that tells them apart has moved into a stage. */
+function joinVariants({ handlers }: Role, profile: RoleProfile): RoleProfile {
+  const nameOf = (counted: string): string =>
+    handlers.find(({ name, variant }) => !variant && counted.startsWith(`${name}:`))?.name ?? counted;
+  const entries = Object.entries(profile.handlers).map(([name, counted]) => [nameOf(name), counted] as const);
+  return { ...profile, handlers: merge(entries, addProfiles), ran: profile.ran.map(nameOf) };
+}
+
+/** The hot values are those of the more frequent part. */
+function addProfiles(a: HandlerProfile, b: HandlerProfile): HandlerProfile {
+  const both = <T>(part: (profile: HandlerProfile) => { readonly [key: string]: T } | undefined) =>
+    [a, b].flatMap((profile) => Object.entries(part(profile) ?? {}));
+  return {
+    ...(a.activations >= b.activations ? a : b),
+    activations: a.activations + b.activations,
+    microseconds: a.microseconds + b.microseconds,
+    bytes: a.bytes + b.bytes,
+    timers: a.timers + b.timers,
+    records: a.records + b.records,
+    paths: [...a.paths, ...b.paths],
+    sends: merge(
+      both(({ sends }) => sends),
+      addTraffic,
+    ),
+    operations: merge(
+      both(({ operations }) => operations),
+      (x, y) => x + y,
+    ),
+    stages: merge(
+      both(({ stages }) => stages),
+      (x, y) => ({
+        columns: (x.calls >= y.calls ? x : y).columns,
+        calls: x.calls + y.calls,
+        bytes: x.bytes + y.bytes,
+        microseconds: x.microseconds + y.microseconds,
+      }),
+    ),
+  };
+}
+
+function addTraffic(a: Traffic, b: Traffic): Traffic {
+  return { ...a, messages: a.messages + b.messages, bytes: a.bytes + b.bytes };
 }
 
 function separate(role: Role, stage: Handler, profile: RoleProfile): RoleProfile {
@@ -25,7 +71,7 @@ function separate(role: Role, stage: Handler, profile: RoleProfile): RoleProfile
     microseconds: total(callers, ({ microseconds }) => microseconds),
     bytes: total(callers, ({ calls }) => calls.bytes),
     senders: {},
-    sends: merge(sends, (a, b) => ({ ...a, messages: a.messages + b.messages, bytes: a.bytes + b.bytes })),
+    sends: merge(sends, addTraffic),
     operations: merge(operations, (a, b) => a + b),
     timers: 0,
     // The sender logs the calls, so its own records remain.

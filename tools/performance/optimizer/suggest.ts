@@ -172,6 +172,8 @@ export function findLimit(roles: readonly SearchedRole[], best: Allocation, name
   if (bottleneck === undefined) return null;
   const { searched, load, partitioned } = bottleneck;
   const { protocol, role } = searched;
+  const [ofAnyPlan] = tryPlan(protocol, role, [{ name: "main" }]).refusals;
+  if (ofAnyPlan !== undefined) return { message: ofAnyPlan.message, refusal: ofAnyPlan, span: ofAnyPlan.span };
   if (scales(load) || best.processes.some((one) => one.load === load && one.partitions > 1)) return null;
   const loop = findLoopOverKeys(bottleneck);
   if (loop !== undefined) return loop;

@@ -34,7 +34,7 @@ async function plannerWith(
 it("proposes the stage of an executor if applying the commands takes the time", async () => {
   const { prediction } = await (await plannerWith([], { learn: 100 }))({ machines: 30 });
   expect(prediction.blocked?.steps[0]).toMatchObject({ edit: "executor", stages: [{ name: "apply" }] });
-  expect(render(prediction)).toMatch(/protocol.ts:\d+:3: put @Stage\(\) on `apply`/);
+  expect(render(prediction)).toMatch(/protocol.ts:\d+:3: put `@Stage\(\)` on `apply`/);
 });
 
 it("proposes the stage of a proxy leader if the messages take the time", async () => {
@@ -70,4 +70,14 @@ it("shows why a busy stage cannot move", async () => {
   const edit = (text: string): string => text.replace("command.value);", "command.value + String(this.applied));");
   const { prediction } = await (await plannerWith(["apply"], { apply: 100 }, { edit }))({ machines: 30 });
   expect(render(prediction)).toMatch(/A stage cannot move.*RVN216.*pass the value to the stage as an argument/);
+});
+
+it("plans a role that every plan is refused for, because no handler writes its durable field", async () => {
+  const edit = (text: string): string =>
+    text
+      .replace("private next = 0;", "$& @Durable() private view = 0;")
+      .replace("(this.next, ", "(this.next, this.view, ");
+  const { prediction } = await (await plannerWith(["apply"], { apply: 100 }, { edit }))({ machines: 6 });
+  expect(prediction.best.speedup).toBe(1);
+  expect(render(prediction)).toContain("RVN183");
 });

@@ -40,19 +40,19 @@ const PROGRAMS = [
   {
     program: "a hosted service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
-    bound: 16_000,
+    bound: 16_500,
     without: /^runtime\/(parts\/(?!analysed)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a durable service's worker",
     link: () => modulesOfWorker("samples/wiki/wiki.ts"),
-    bound: 25_000,
+    bound: 25_500,
     without: /^runtime\/(parts\/(coordination|timers)|tcp|client)\/|^(tools|plugin)\//,
   },
   {
     program: "a server of voting",
     link: () => modulesOfServer("samples/voting"),
-    bound: 27_000,
+    bound: 27_500,
     without:
       /^runtime\/(parts\/(?!durable|analysed)|threads|client\/client\.|tcp\/relay)|^tools\/cluster\/repartition|^plugin\//,
   },

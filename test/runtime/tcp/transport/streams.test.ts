@@ -22,7 +22,7 @@ const extended = (flags: number, ...parts: readonly Uint8Array[]): Uint8Array =>
   batch([entry({ ...header, flags }, ...parts)], { hasRequests: true });
 const counts = (...values: readonly number[]): Uint8Array => new Uint8Array(Float64Array.from(values).buffer);
 const ask = (id: string, length = id.length): Buffer => Buffer.from([0, 0, 0, 0, length, ...Buffer.from(id, "latin1")]);
-const stream = uint16s(0, main.number);
+const stream = uint16s(1, main.number);
 
 let streams: Streams;
 let problems: string[];
@@ -61,7 +61,7 @@ it.each<readonly [string, Uint8Array, RegExp]>([
   ["a request id that is too long", extended(HAS_ASK, ask("a".repeat(65))), /malformed reply address/],
   ["a truncated deadline", extended(HAS_DEADLINE, uint16s(1)), /cut off/],
   ["an unknown channel", extended(HAS_STREAM, uint16s(9, main.number)), /names no channel/],
-  ["a forward of another instance", extended(HAS_STREAM, uint16s(0, clerk.number)), /forged sender/],
+  ["a forward of another instance", extended(HAS_STREAM, uint16s(1, clerk.number)), /forged sender/],
   ["a round without a forward", extended(HAS_ROUND, counts(1)), /round outside a channel/],
   ["the round 0", extended(HAS_STREAM | HAS_ROUND, stream, counts(0)), /invalid count/],
   ["the round NaN", extended(HAS_STREAM | HAS_ROUND, stream, counts(NaN)), /invalid count/],

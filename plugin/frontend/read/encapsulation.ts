@@ -85,7 +85,10 @@ function readEncapsulation(
     return found;
   };
   const inside = close(parts.filter((part) => moved.has(part.name ?? "") || callsSuper(part)));
-  const outside = close(parts.filter((part) => !inside.has(part) || isEntry(part, moved)));
+  // The rest keeps the whole constructor. A start compares the two values of a field that both initialise.
+  const outside = close(
+    parts.filter((part) => !inside.has(part) || Node.isStatement(part.node) || isEntry(part, moved)),
+  );
   const namesOf = (some: ReadonlySet<Part>): ReadonlySet<string | undefined> =>
     new Set([...some].map(({ name }) => name));
   const [insideNames, outsideNames] = [namesOf(inside), namesOf(outside)];
@@ -130,10 +133,8 @@ function readEncapsulation(
     return { component, encapsulation, omitted: [] };
   }
   const omitted = parts.filter((part) => !inside.has(part) && isInitialisation(part)).map(({ node }) => node);
-  // The rest keeps its constructor whole. A start compares the two values of such a field.
-  const constructed = new Set(parts.map((part) => initialisedBy(part, checker)));
-  const shared = constructed.union(outsideNames).union(stageNames);
-  const isOwn = (name: string | undefined): name is string => name !== undefined && !shared.has(name);
+  const isOwn = (name: string | undefined): name is string =>
+    name !== undefined && !outsideNames.has(name) && !stageNames.has(name);
   const [own, spans] = [[...insideNames].filter(isOwn), omitted.map((node) => spanOf(node, root))];
   return {
     component,
@@ -149,10 +150,16 @@ function findDivertedInitialiser(
   checker: ts.TypeChecker,
 ): Leak | undefined {
   const last = parts.findLastIndex((part) => inside.has(part) && Node.isStatement(part.node));
+  const kept = [...inside]
+    .filter(({ node }) => Node.isStatement(node))
+    .flatMap(({ node }) => nodesIn(node.compilerNode));
+  const needed = new Set(kept.filter(ts.isIdentifier).map(({ text }) => text));
   const changesParameter = (node: ts.Node): boolean => {
     const declaration = ts.isIdentifier(node) ? referencedSymbol(node, checker)?.valueDeclaration : undefined;
     const isParameter = declaration !== undefined && ts.isParameter(declaration);
-    return isParameter && ts.isConstructorDeclaration(declaration.parent) && isChanged(node);
+    if (!isParameter || !ts.isConstructorDeclaration(declaration.parent) || !needed.has(node.getText())) return false;
+    const isPassedOn = !ts.isPropertyAccessExpression(node.parent) && !isScalar(checker.getTypeAtLocation(node));
+    return isPassedOn || isChanged(node);
   };
   const node = parts
     .filter((part, index) => index < last && !inside.has(part) && Node.isStatement(part.node))

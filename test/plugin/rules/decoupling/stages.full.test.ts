@@ -165,6 +165,16 @@ describe("with a field that the constructor assigns", () => {
     expectVerified(members(before), PLAN),
   );
 
+  it("does so if a call changes the options, or the value comes from another field of the stage", async () => {
+    const withOptions = (body: string): string =>
+      members("").replace(
+        /constructor.*/,
+        `private readonly reserved = ["a"]; constructor(options = { limit: 3 }) { ${body} }`,
+      );
+    await expectVerified(withOptions("Object.assign(options, { limit: 7 }); this.limit = options.limit;"), PLAN);
+    await expectVerified(withOptions("this.limit = options.limit + this.reserved.length;"), PLAN);
+  });
+
   it.each(["if (limit < 10) limit = 10;", "this.limit = 0; if (limit < 10) return;"])(
     "refuses opaque callers after `%s`",
     (before) => {

@@ -206,6 +206,9 @@ function readAt(run: Activation, location: StateLocation, read: HeapRead): Data 
     const why = explainSecondPath(aliased, { span: span ?? run.span, writes: false, field });
     accessWithoutPath(run, aliased, false, span, why, isInEntry ? "alias" : undefined, location);
   }
+  // The log decides the value of a durable primitive, such as a view number, even if no handler writes it yet.
+  const isStoredPrimitive = isField && type.objects.length === 0 && run.instance.durable?.includes(field) === true;
+  if (isStoredPrimitive) markAsState(run, field);
   if (!isState(run, { path })) {
     // The log also holds the class of an instance, whereas a record of collections is nothing but its parts.
     const isGroup = run.instance.helpers?.get(field)?.every(({ prototype }) => prototype === "Object") === true;
@@ -497,13 +500,16 @@ function holdsDrawn({ instance: { initial = new Set() } }: Activation, field: st
   );
 }
 
+function markAsState({ instance, heap }: Activation, field: string): void {
+  if (instance.state.has(field)) return;
+  instance.state.add(field);
+  heap.version += 1;
+}
+
 function writeCell(run: Activation, path: readonly Term[], operation: WriteOperation, value: Term | undefined): void {
   const cell = cellAt(path, "value");
   demote(run, cell.field);
-  if (!run.instance.state.has(cell.field)) {
-    run.instance.state.add(cell.field);
-    run.heap.version += 1;
-  }
+  markAsState(run, cell.field);
   // The log stores the member as a whole, with any input of the constructor in it.
   if (isDurable(run, cell.field) && holdsDrawn(run, cell.field))
     accessWithoutPath(run, [drawnFields(run)], true, run.span, DRAWN);

@@ -317,11 +317,23 @@ function explainKeyless(step: PartitioningStep, access: StateAccess): Partitioni
 }
 
 export function explainSharedField(
-  { role }: PartitioningStep,
+  { role, original }: PartitioningStep,
   access: StateAccess,
   reader: string,
 ): PartitioningRefusal {
   const { field } = access.cell;
+  const isWritten = original.handlers
+    .flatMap(effectsIn)
+    .some((effect) => effect.kind === "write" && effect.cell.field === field);
+  if (!isWritten && findStateField(role, field)?.durable === true)
+    return {
+      code: "RVN301",
+      summary: `\`${field}\` has no key`,
+      span: access.span,
+      label: "no handler writes this",
+      scenario: [`the original reads \`${field}\` from its log, and no single partition could store it.`],
+      help: `keep \`${field}\` in a field without \`@Durable()\`.`,
+    };
   const kind = shapeOf(role, field)?.kind;
   const counts = (key: Term): boolean => {
     const cells = cellsRead(key).filter((cell) => cell.field === field);

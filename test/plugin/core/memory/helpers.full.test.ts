@@ -248,7 +248,7 @@ describe("a durable value that no handler writes", () => {
   it.each([
     ["a property", "by every partition", "this.s.limit", BY_KEY, []],
     ["a property", "by another component", "this.s.limit", MOVED, ["RVN183"]],
-    ["a field", "by another component", "this.version", MOVED, ["RVN183"]],
+    ["a primitive field", "by another component, which then stores it", "this.version", MOVED, []],
     ["neither", "by another component", "m.k", MOVED, []],
   ])("checks a plan in which %s is read %s", (_, __, get, plan, codes) => {
     expect(codesOf(members("limit: 2", get), plan)).toEqual(codes);

@@ -186,3 +186,27 @@ describe("with a field that the constructor assigns", () => {
     },
   );
 });
+
+describe("with a durable number that no handler writes", () => {
+  const members = (read: string): string => `@Durable() private view = 0; @Durable() ${KEYS}
+    @On() put(m: { key: string }, from: Ref<Client>): void { if (this.view === 0) this.apply(m.key, from.id); }
+    ${COUNT.replace(".size", `.size + ${read}`)}`;
+
+  it("stores it in the component that reads it", async () => {
+    await expectVerified(members("0"), PLAN);
+    const { files } = checkFixture(serverFixture(members("0"), PLAN));
+    expect(files.find(({ path }) => path.endsWith("routing.ts"))?.text).toContain('durable: ["view"]');
+  });
+
+  it("refuses two components that read it", () => expect(codesOf(members("this.view"), PLAN)).toEqual(["RVN216"]));
+
+  it("tells the author of a partitioning to make it volatile", () => {
+    const { errors } = checkFixture(
+      serverFixture(
+        members("0").replace("add(key).size", "add(key).has(key).toString().length"),
+        '{ main: { by: "key", into: 2 } }',
+      ),
+    );
+    expect(errors.map(({ help }) => help)).toContain("keep `view` in a field without `@Durable()`.");
+  });
+});

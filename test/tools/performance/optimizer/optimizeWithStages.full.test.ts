@@ -75,8 +75,8 @@ it("shows why a busy stage cannot move", async () => {
 it("plans a role that every plan is refused for, because no handler writes its durable field", async () => {
   const edit = (text: string): string =>
     text
-      .replace("private next = 0;", "$& @Durable() private view = 0;")
-      .replace("(this.next, ", "(this.next, this.view, ");
+      .replace("private next = 0;", "$& @Durable() private readonly views = [0];")
+      .replace("(this.next, ", "(this.next, this.views.length - 1, ");
   const { prediction } = await (await plannerWith(["apply"], { apply: 100 }, { edit }))({ machines: 6 });
   expect(prediction.best.speedup).toBe(1);
   expect(render(prediction)).toContain("RVN183");

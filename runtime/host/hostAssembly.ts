@@ -219,7 +219,7 @@ export abstract class HostAssembly {
     this.outbox.channels = this.channels;
     this.durability = isFront ? undefined : this.#openStorage();
     this.membrane = this.#wrapState(object);
-    this.#hostStages([object, this.membrane.view]);
+    this.#hostStages([object, this.membrane.view], this.membrane.unwrap);
     this.freezesPayloads = this.#needsFrozenPayloads();
     this.activations = new Activations({
       instance,
@@ -385,13 +385,14 @@ export abstract class HostAssembly {
     return { object, forwardsTo };
   }
 
-  #hostStages(objects: readonly object[]): void {
+  #hostStages(objects: readonly object[], unwrap?: StateMembrane["unwrap"]): void {
     const { role, component } = this.routes;
     const runner = createStageRunner({
       stages: role.stages,
       component,
       rules: this.options.deployment.rules.forward,
       outbox: this.outbox,
+      unwrap,
       report: (stage, error) => this.activations.reportStage(stage, error),
     });
     for (const object of objects) hostStages(object, runner);

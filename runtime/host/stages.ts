@@ -11,6 +11,7 @@ import type { DeployedStage } from "../system/deployment.ts";
 import { MessageCodec } from "../wire/codec/messageCodec.ts";
 import type { PayloadRules } from "../wire/codec/payloadRules.ts";
 import type { Outbox } from "./outbox.ts";
+import type { StateMembrane } from "../state/membrane.ts";
 
 interface StageHost {
   readonly stages: ReadonlyMap<string, DeployedStage>;
@@ -18,6 +19,7 @@ interface StageHost {
   readonly component: number;
   readonly rules: PayloadRules;
   readonly outbox: Outbox;
+  readonly unwrap: StateMembrane["unwrap"];
   readonly report: (stage: string, error: unknown) => void;
 }
 
@@ -30,8 +32,10 @@ const UNTYPED: DeployedStage = {
   codec: new MessageCodec(),
 };
 
-export function createStageRunner({ stages, component, rules, outbox, report }: StageHost): StageRunner {
-  return (name, body, receiver, values) => {
+export function createStageRunner({ stages, component, rules, outbox, unwrap, report }: StageHost): StageRunner {
+  return (name, body, receiver, given) => {
+    // The arguments often come from a durable log, and only the validator and the codec read them.
+    const values = unwrap === undefined ? given : given.map(unwrap);
     const stage = stages.get(name) ?? UNTYPED;
     if (!outbox.isOpen) throw outsideActivation(name);
     // A message that the stage cannot send must not fail the request of its caller.

@@ -26,6 +26,8 @@ export interface StateMembrane {
   rollback(): void;
   /** Returns a field's value without recording a read. The caller must not modify it. */
   peek(field: string): unknown;
+  /** Returns the container behind a view, which is faster to read. Absent if a listener must see each read. */
+  readonly unwrap?: ((value: unknown) => unknown) | undefined;
   /** False if the volatile state is untracked, so that {@link rollback} cannot restore it. */
   readonly canUndo: boolean;
   /**

@@ -28,7 +28,7 @@ import { memberOf, partOf } from "../../wire/routing/fieldPaths.ts";
 import { isPrivateField, refuseNativePrivates } from "../../state/hiddenProperties.ts";
 import { IsolatedEntries } from "../../state/isolatedEntries.ts";
 import type { RestrictedLocation, StateMembrane } from "../../state/membrane.ts";
-import { rawOf, viewOf } from "../../state/membraneViews.ts";
+import { isView, rawOf, viewOf } from "../../state/membraneViews.ts";
 import { isNestLogger, sinkLoggers } from "../../state/sinkLoggers.ts";
 import { mayCapture, walkReferences } from "../../state/walkReferences.ts";
 import { anchorInitial, restrictAnchored } from "./anchoredInstance.ts";
@@ -70,9 +70,14 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
   const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
   durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
-  return tracksVolatile
+  const membrane = tracksVolatile
     ? trackAllFields(instance, tracker, hasClosures, options)
     : trackDurableFields(instance, tracker, options);
+  return listener === undefined ? Object.assign(membrane, { unwrap }) : membrane;
+}
+
+function unwrap(value: unknown): unknown {
+  return (typeof value === "object" && value !== null && isView(value) ? rawOf(value) : undefined) ?? value;
 }
 
 function connectLog(

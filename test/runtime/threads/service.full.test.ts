@@ -135,7 +135,8 @@ describe("a service on threads", () => {
     );
     expect(await tickets.signed("ada")).toBe(createHmac("sha256", "secret").update("ada 0").digest("hex"));
     expect(await tickets.approved("ada")).toBe("yes 0");
-    await expect(tickets.approvedAtOnce("bob")).rejects.toThrow("the deadline of 1 ms passed");
+    // On a busy machine, the deadline passes before the worker has begun the call.
+    await expect(tickets.approvedAtOnce("bob")).rejects.toThrow(/the deadline of 1 ms passed|its deadline had passed/);
   });
 });
 

@@ -463,7 +463,7 @@ function describeField(
   type: Type,
   timers: () => readonly string[],
   isOpaque: boolean,
-): Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying"> {
+): Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying" | "fault"> {
   const isHandle =
     type.objects.length > 0 &&
     type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
@@ -483,8 +483,10 @@ function describeField(
   const isInStore = parts.length > 0 && holders.some(({ prototype }) => typeof prototype === "object");
   const isGiven = isInStore && type.objects.some(({ flags }) => flags.has("injected"));
   const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
+  const fault = instance.failing?.get(member);
   return {
     is,
+    ...(fault !== undefined && { fault }),
     ...(is.kind === "state" && { copying: examineCopying(type, role.span) }),
     ...(mayStartEmpty && { mayStartEmpty }),
     initial: withInherited(

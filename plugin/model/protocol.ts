@@ -88,6 +88,8 @@ export interface Field {
   readonly mayStartEmpty?: true;
   /** Present for state. */
   readonly copying?: Copying;
+  /** The reason why a write to this durable field may be a fault, if there is one. */
+  readonly fault?: string;
   readonly type: string;
   readonly span: Span;
   readonly nameSpan: Span;
@@ -97,8 +99,6 @@ export interface Field {
 export interface Copying {
   /** A noun phrase for a value that has no faithful copy, such as "a function". */
   readonly blocker?: string;
-  /** The same for a value that no log can store. */
-  readonly unstorable?: string;
   /** The classes of the objects, each with the module that exports it under its name, if one does. */
   readonly classes: readonly { readonly name: string; readonly file?: string }[];
   /** A mutable object may be reachable in two ways. */

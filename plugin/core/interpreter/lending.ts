@@ -23,24 +23,21 @@ import { lostContent, observationsOf } from "./recovery.ts";
 export function examineCopying({ objects }: Type, role: Span): Copying {
   const all = [...reachable(objects)];
   const blocker = all.map((object) => findBlocker(object, role)).find((found) => found !== undefined);
-  const unstorable = all.map(findUnstorable).find((found) => found !== undefined);
   return {
     ...(blocker !== undefined && { blocker }),
-    ...(unstorable !== undefined && { unstorable }),
     classes: [...new Set(all.flatMap(classNamesOf))].map((name) => ({ name })),
     hasAliases: all.some((object) => isWritten(object) && object.flags.has("shared")),
     isMapOrSet: objects.length > 0 && objects.every(({ kind }) => kind === "map" || kind === "set"),
   };
 }
 
-function findUnstorable(object: HeapObject): string | undefined {
-  const isOfOwnClass = object.kind === "record" && prototypesOf(object) !== undefined;
-  return isOfOwnClass || latticeOf(object) !== undefined ? undefined : unencodable(object);
-}
-
 function findBlocker(object: HeapObject, role: Span): string | undefined {
   if (latticeOf(object) !== undefined) return "a lattice";
+  const isOfOwnClass = object.kind === "record" && prototypesOf(object) !== undefined;
   if (observationsOf(object, "").some(({ isSuspected }) => isSuspected !== true))
     return "an object whose identity matters";
-  return findUnstorable(object) ?? (lostContent(object, "", role) && "an object that a copy would not reproduce");
+  return (
+    (isOfOwnClass ? undefined : unencodable(object)) ??
+    (lostContent(object, "", role) && "an object that a copy would not reproduce")
+  );
 }

@@ -134,13 +134,13 @@ function findLostState({ role, codeOf }: Composition, { from, to }: ChannelEdge)
       note: `${repeats}, and can do so only if its own log restores all of its state.`,
       help: `keep this code out of \`${to.name}\`.`,
     };
-  const unstorableIn = (field: string): string | undefined => findStateField(role, field)?.copying?.unstorable;
-  const faulty = accesses.find(({ cell, write }) => write !== undefined && unstorableIn(cell.field) !== undefined);
+  const faultOf = (field: string): string | undefined => findStateField(role, field)?.fault;
+  const faulty = accesses.find(({ cell, write }) => write !== undefined && faultOf(cell.field) !== undefined);
   if (faulty !== undefined)
     return {
       summary: "its write could fail after the rest has taken effect",
       span: faulty.span,
-      label: `\`${faulty.cell.field}\` may get ${unstorableIn(faulty.cell.field) ?? ""}, which no log can store`,
+      label: faultOf(faulty.cell.field) ?? "",
       note: `the original would undo the whole activation, but \`${from.name}\` could have confirmed it already.`,
       help: "store plain data.",
     };

@@ -28,7 +28,7 @@ interface Append<Command> {
   committed: number;
 }
 
-/** What a server must remember across a crash. */
+/** The state that a server must keep across a crash. */
 export interface HardState {
   readonly term: number;
   readonly votedFor: string | null;

@@ -45,8 +45,10 @@ function replaceStatements(moved: MovedText, field: string): readonly Replacemen
   ];
   const pieces = [...values, ...hoisted.map(({ node, before, after }) => before + node.getText() + after)];
   const begin = `${printResultUse(yields)}this.${field}.${shape.forward.name}(`;
+  const isStatement = ts.isStatement(last) || ts.isBlock(last);
   // The placeholder stands for a value of any type.
-  const finish = (yields === undefined ? ")" : ") as never") + (ts.isStatement(last) || ts.isBlock(last) ? ";" : "");
+  const cast = yields === undefined ? "" : " as never";
+  const finish = `)${cast}${isStatement ? ";" : ""}`;
   if (pieces.length === 0)
     return [{ file, start, end, text: `${begin}${shape.sender === undefined ? "" : "{}"}${finish}` }];
 

@@ -13,7 +13,10 @@ import { nodeAround } from "../syntax/walk.ts";
 import { findStages, nameOf, type FoundStage, type StageRequest } from "./findStages.ts";
 import { freshName, importNames, insertAt, marginOf, replaceRange, styleOf } from "./sourceStyle.ts";
 
-/** What a stage changes in code that was not one. Only the author knows whether the protocol relies on it. */
+/**
+ * The warning for an author who turns existing code into a stage.
+ * The compiler cannot tell whether that code relies on a shared argument or on an exception.
+ */
 export const STAGE_CAUTION =
   "Check that nothing relies on the difference: a stage gets copies of its arguments, which must have their declared types, and its exception does not reach its caller.";
 

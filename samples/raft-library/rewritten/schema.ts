@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "samples/raft-library/riven.plan.ts",
     "folder": "samples/raft-library/rewritten",
-    "digest": "25dbc87fe417a425",
+    "digest": "6c4f5a62bd640a45",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -239,4 +239,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum cad0836c
+// riven checksum 4063aa6f

@@ -115,7 +115,8 @@ function addSurvivors(graph: ActivationGraph, activations: readonly Activation[]
 
 /** Tests whether a fragment logged protocol state, as opposed to the runtime's own records. */
 function loggedState({ accesses, durability: { wroteRecord, logsForwards, appended } }: Fragment): boolean {
-  return logsForwards || (wroteRecord && (appended.length > 0 || accesses.some(({ kind }) => kind !== "read")));
+  const hasChangedState = appended.length > 0 || accesses.some(({ kind }) => kind !== "read");
+  return logsForwards || (wroteRecord && hasChangedState);
 }
 
 function isStart({ cause }: Activation): boolean {

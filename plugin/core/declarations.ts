@@ -151,7 +151,7 @@ export interface AnalysedRole extends Pick<
   | "opaque"
 > {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
-  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying">>;
+  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying" | "fault">>;
   /** The class of each helper object. */
   readonly helpers: ReadonlyMap<string, string>;
   readonly classes: readonly HeldClass[];

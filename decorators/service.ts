@@ -37,6 +37,11 @@ export interface ServiceOptions<R = object, A extends readonly unknown[] = never
    * @defaultValue A legal key that the compiler chooses.
    */
   readonly by?: Columns | { readonly [method: string]: Columns };
+  /**
+   * Has Riven run the promises and timers of the class, which then follows the rules of roles, and may use their features,
+   * such as `@Every`. A service with a `@Durable()` field or with `borrows` is hosted without this option.
+   */
+  readonly hosted?: true;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Lets comments in the protocol suppress its warnings and hints. */
+/** Lets comments in the protocol suppress its diagnostics. */
 import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
@@ -8,8 +8,8 @@ import type { OpenProject } from "./frontend/project/openProject.ts";
 import { textsOf } from "./frontend/project/withEdits.ts";
 
 /**
- * Applies suppression comments, and offers one for each warning and hint. Emission reports only errors, so it can run
- * later.
+ * Applies suppression comments, and offers one where it is allowed. No comment disables an error of emission, so that can
+ * run later.
  *
  * @param options.mayBeUnused True if a comment may concern a pass that has not run.
  */

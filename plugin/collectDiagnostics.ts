@@ -1,6 +1,7 @@
 /** Gathers the diagnostics of the passes, adds the checks that need the results of several, and words them all. */
 import { hintAtClockSkew } from "./planner/hintAtClockSkew.ts";
 import { hintAtLoggedState } from "./planner/hintAtLoggedState.ts";
+import { canBeDisabled } from "./diagnostics/catalog.ts";
 import { followsFrom } from "./diagnostics/causes.ts";
 import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/openProject.ts";
@@ -18,7 +19,7 @@ import type { Protocol } from "./model/protocol.ts";
 import { contains, type Span } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import type { applyWrittenPlans } from "./planner/applyPlans.ts";
-import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
+import { refuseLostTimers, refuseSplitWrites, warnOfUnreachableRecovery } from "./rules/restartChecks.ts";
 import { checkComputedNaN } from "./rules/computedNaN.ts";
 import { refuseApplicationCalls } from "./rules/applicationCalls.ts";
 import { refuseUnknownMessages } from "./rules/unknownMessages.ts";
@@ -64,8 +65,8 @@ function runChecks(open: OpenProject, { protocol, language, requested, applied }
     ...language,
     ...checkSenders(open, protocol),
     ...checkDurableData(open, protocol, language, applied.diagnostics),
-    ...warnOfLostTimers(protocol),
-    ...warnOfSplitWrites(protocol),
+    ...refuseLostTimers(protocol),
+    ...refuseSplitWrites(protocol),
     ...warnOfUnreachableRecovery(protocol),
     ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, rolesThatMayBeOpaque(open)),
     ...hintAtClockSkew(protocol, rewrite),
@@ -86,7 +87,8 @@ function runChecks(open: OpenProject, { protocol, language, requested, applied }
   }
   const all = [...diagnostics, ...ofRewrite(), ...warnOfReordering(open, protocol, plans, rewrite)];
   // Another error may concern the opaque code, and the senders are known once the author has replaced that.
-  return all.some(isError) ? all : [...all, ...refuseUnknownSenders(open, protocol)];
+  const isRefused = all.some((found) => isError(found) && !canBeDisabled(found.code));
+  return isRefused ? all : [...all, ...refuseUnknownSenders(open, protocol)];
 }
 
 /** Checks the accepted steps of all roles together. The order of messages comes last, because a plan may give it up. */

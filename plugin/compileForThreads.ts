@@ -1,6 +1,6 @@
 /**
- * Compiles what runs on worker threads. A service that the proof by symbols accepts runs plain, and the abstract
- * interpreter never reads it. All other classes take the passes of pipeline.ts.
+ * Compiles what runs on worker threads. A service that says that it is hosted takes the passes of pipeline.ts, as roles do.
+ * Any other runs plain if the proof by symbols accepts it, and is refused otherwise.
  */
 import { applySuppressions } from "./applySuppressions.ts";
 import { withoutRepeats } from "./compileInPlace.ts";
@@ -25,6 +25,7 @@ import { validateDeclarations } from "./frontend/validate/validateLanguage.ts";
 import { cached } from "./model/lookUp.ts";
 import type { ProofOutcome } from "./model/plainVerdict.ts";
 import { provedAmong, type ServiceVerdict } from "./model/serviceVerdict.ts";
+import { contains, type Span } from "./model/span.ts";
 import { compileProject, emitOutput, withFixes, withOutput } from "./pipeline.ts";
 
 interface Proof {
@@ -71,40 +72,26 @@ function analyse(open: OpenProject, services: readonly DecoratedClass[], options
   if (unreadable.length > 0) return { ...withoutRoles(open), diagnostics: unreadable, isUnreadable: true };
   timer(options)("provePlain", () => Object.fromEntries(services.map((role) => [role.name, verdictOf(open, role)])));
   const proofs = services.map((declaration) => ({ declaration, verdict: verdictOf(open, declaration) }));
-  const unproved = proofs.filter(({ verdict }) => verdict.kind !== "proved");
-  const interpret = (some: readonly Proof[]): CompileResult => {
-    const others = proofs.filter((proof) => !some.includes(proof)).map(({ declaration }) => declaration);
-    return some.length === 0 ? withoutRoles(open) : compileProject(withoutServices(open, others), options);
-  };
-  const hosted = interpret(unproved);
-  const own = [...declared, ...checkOptions(open, services, proofs)];
-  // An error in a declaration, such as a type error, says nothing about the keys.
-  const refuses = ({ diagnostics }: CompileResult): boolean =>
-    withoutRepeats([...own, ...diagnostics.filter(isError)]).length > withoutRepeats(own).length;
-  const isToBlame = (proof: Proof): boolean => unproved.length === 1 || refuses(interpret([proof]));
-  // The proof asks for less than the interpreter does, so its help is the easier to follow.
-  const refused = refuses(hosted)
-    ? unproved.filter((proof) => proof.verdict.kind === "refused" && isToBlame(proof))
-    : [];
-  const remaining = refused.length === 0 ? hosted : interpret(unproved.filter((proof) => !refused.includes(proof)));
-  const isAllInterpreted = unproved.length - refused.length === proofs.length;
-  const ofProofs = [
-    ...(isAllInterpreted ? [] : own),
-    ...proofs.flatMap(({ verdict }) => verdict.errors),
-    ...refused.flatMap(({ verdict }) => (verdict.kind === "refused" ? verdict.diagnostics : [])),
-  ];
-  // The interpreter reports malformed comments if it reads all.
-  const shown = isAllInterpreted ? ofProofs : applySuppressions(open, ofProofs, { mayBeUnused: true });
+  const plain = proofs.filter(({ verdict }) => verdict.kind !== "ineligible").map(({ declaration }) => declaration);
+  const hosted =
+    plain.length === services.length ? withoutRoles(open) : compileProject(withoutServices(open, plain), options);
+  const ofProofs = proofs.flatMap(({ verdict }) => [
+    ...verdict.errors,
+    ...(verdict.kind === "refused" ? verdict.diagnostics : []),
+  ]);
+  // If all services are hosted, the passes have checked the declarations and the comments.
+  const shown =
+    plain.length === 0
+      ? ofProofs
+      : applySuppressions(open, [...declared, ...checkOptions(open, services), ...ofProofs], { mayBeUnused: true });
   return {
     ...hosted,
-    diagnostics: [...remaining.diagnostics, ...shown.filter((extra) => !repeats(extra, remaining.diagnostics))],
+    diagnostics: [...hosted.diagnostics, ...shown.filter((extra) => !repeats(extra, hosted.diagnostics))],
     services: proofs.map((proof) => summarise(proof, open)),
   };
 }
 
-/** Checks the options and the predictors of the services that the interpreter may not read. */
-function checkOptions(open: OpenProject, services: readonly DecoratedClass[], proofs: readonly Proof[]): Diagnostic[] {
-  if (proofs.every(({ verdict }) => verdict.kind === "ineligible")) return [];
+function checkOptions(open: OpenProject, services: readonly DecoratedClass[]): Diagnostic[] {
   return [...readPlans(open, services).diagnostics, ...diagnoseServicePredictors(open)];
 }
 
@@ -125,8 +112,17 @@ function withoutRoles(open: OpenProject): CompileResult {
 function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceVerdict {
   const [{ name, node }, { root }] = [declaration, open];
   const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
-  if (verdict.kind !== "proved")
+  if (verdict.kind === "ineligible")
     return { ...declared, reason: verdict.reason, ...(verdict.state && { state: verdict.state }) };
+  if (verdict.kind === "refused") {
+    const methodAt = (span: Span): string | undefined =>
+      node
+        .getMethods()
+        .find((method) => contains(spanOf(method, root), span))
+        ?.getName();
+    const refusals = verdict.diagnostics.map(({ span }) => ({ span, method: methodAt(span) }));
+    return { ...declared, decorator: spanOf(declaration.decorator.node, root), refusals };
+  }
   const { service, inputs, searched, promised } = verdict;
   const records = describeRecords(open, node.compilerNode);
   const plain = { ...service, ...(records && { records }) };

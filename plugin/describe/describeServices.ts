@@ -15,9 +15,10 @@ interface Described {
 export function describeServices({ protocol, rewrite, services = [] }: Described): readonly string[] {
   return services.map((service) => {
     if (service.plain !== undefined) return describePlain(service);
+    if (service.reason === undefined) return `${service.name} cannot run.`;
     const sentences = describeHosted(service.name, protocol, rewrite);
     const subject = sentences.length === 0 ? service.name : "It";
-    return [...sentences, `${subject} does not run plain: ${service.reason}.`].join(" ");
+    return [...sentences, `${subject} is hosted, because ${service.reason}.`].join(" ");
   });
 }
 

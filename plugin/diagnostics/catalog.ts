@@ -1,6 +1,6 @@
 /** The table of diagnostic codes. The explanation and the examples of each code are in docs/diagnostics. */
 
-/** An error stops the build. Warnings and hints do not, and a comment can disable them. */
+/** An error stops the build, and warnings and hints do not. */
 export type Severity = "error" | "warning" | "hint";
 
 const GROUPS = ["language", "decoupling", "partitioning", "plan"] as const;
@@ -36,6 +36,8 @@ export interface DiagnosticEntry {
   readonly obscures?: Reach;
   /** The diagnostic reports opaque code, so one that reports the cause of that opacity replaces it. */
   readonly reportsOpacity?: true;
+  /** The author may know that this error cannot occur, or does no harm. A comment with a reason then disables it. */
+  readonly isWaivable?: true;
 }
 
 const entries = {
@@ -197,7 +199,7 @@ const entries = {
   RVN150: {
     name: "error-disabled",
     severity: "error",
-    label: "only warnings and hints can be disabled",
+    label: "no comment can disable this error",
     help: "remove the code from the comment, and fix the error.",
   },
   RVN151: {
@@ -205,6 +207,12 @@ const entries = {
     severity: "warning",
     label: "this has no effect",
     help: "use the code of a warning or hint, as `riven check` prints it, or remove it.",
+  },
+  RVN154: {
+    name: "service-not-hosted",
+    severity: "error",
+    label: "only a hosted service can have this",
+    help: "write `@Service({ hosted: true })`.",
   },
   RVN160: {
     name: "foreign-decorator",
@@ -214,7 +222,7 @@ const entries = {
   },
   RVN165: {
     name: "timer-lost-on-restart",
-    severity: "warning",
+    severity: "error",
     label: "no `@OnRecover()` handler sets this timer again",
     help: "set the timer again in an `@OnRecover()` handler, for each stored entry that needs it.",
   },
@@ -226,7 +234,8 @@ const entries = {
   },
   RVN167: {
     name: "update-split-by-await",
-    severity: "warning",
+    severity: "error",
+    isWaivable: true,
     label: "no `@OnRecover()` handler finishes the update",
     help: "finish or undo it in an `@OnRecover()` handler, or make all writes on one side of the `await`.",
   },
@@ -351,7 +360,8 @@ const entries = {
   },
   RVN192: {
     name: "package-without-loader",
-    severity: "warning",
+    severity: "error",
+    obscures: "itself",
     label: "this needs Riven's loader",
     help: "list `riven` among the `peerDependencies` of the package.",
   },
@@ -757,7 +767,8 @@ const entries = {
   },
   RVN382: {
     name: "computed-nan",
-    severity: "warning",
+    severity: "error",
+    isWaivable: true,
     label: "a number in this message may be NaN",
     help: "send it only if `Number.isFinite` holds for that number.",
   },
@@ -874,4 +885,9 @@ function groupOf(code: string): CodeGroup | undefined {
 /** Tests whether `text` is a diagnostic code. */
 export function isCode(text: string): text is Code {
   return Object.hasOwn(catalog, text);
+}
+
+/** Tests whether a comment can disable the diagnostics of a code. */
+export function canBeDisabled(code: Code): boolean {
+  return catalog[code].severity !== "error" || catalog[code].isWaivable === true;
 }

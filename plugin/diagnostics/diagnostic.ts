@@ -32,6 +32,8 @@ export interface Fix {
   readonly revealsOrder?: true;
   /** The component of the plan whose move the fix makes legal. Its refusal hides the verdicts on the later steps. */
   readonly decouples?: Span | undefined;
+  /** The class that the fix puts under other rules. It is offered only if the class then has no error. */
+  readonly clears?: Span;
   /** Replaces the help of the diagnostic, which has not been tried, if this is its best fix. */
   readonly help?: string;
 }

@@ -17,10 +17,14 @@ export function addOption(
   if (into === undefined) return undefined;
   const { file, end } = into.span;
   if (role.isService !== true) return insertAt(context, file, end, `, ${option}`);
-  const span = argumentOfService(context, into.span);
+  return addServiceOption(context, into.span, option);
+}
+
+export function addServiceOption(context: FixContext, decorator: Span, option: string): Edit {
+  const span = argumentOfService(context, decorator);
   const written = textOf(context, span).replace(/[\s,]*\}[\s,]*$/, "");
   if (["", "{"].includes(written.trim())) return { span, newText: `{ ${option} }` };
-  return insertAt(context, file, span.start + written.length, `, ${option}`);
+  return insertAt(context, span.file, span.start + written.length, `, ${option}`);
 }
 
 /** Returns the span between the parentheses of `@Service(…)`. */

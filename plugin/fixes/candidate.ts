@@ -7,6 +7,7 @@ import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
+import type { ServiceVerdict } from "../model/serviceVerdict.ts";
 import type { Span } from "../model/span.ts";
 import { spanOfOffsets } from "../frontend/syntax/source/spanOf.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
@@ -15,6 +16,7 @@ export interface FixContext {
   readonly open: OpenProject;
   readonly protocol: Protocol;
   readonly plans: readonly RequestedPlan[];
+  readonly services: readonly ServiceVerdict[];
   /** The source of the protocol and its plan, keyed by the paths that spans use. */
   readonly texts: ReadonlyMap<string, string>;
   readonly localsAt: (span: Span) => readonly LocalVariable[];

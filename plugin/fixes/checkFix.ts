@@ -4,6 +4,7 @@ import { catalog } from "../diagnostics/catalog.ts";
 import { type Edit, type Diagnostic, type Fix, isError } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
+import { contains } from "../model/span.ts";
 
 /** Compiles a project and returns its diagnostics, without searching for fixes. */
 export type Compile = (open: OpenProject) => readonly Diagnostic[];
@@ -31,6 +32,11 @@ export function fixChecker(
     if (!outcomes.has(key)) outcomes.set(key, outcomeOf(edits));
     const after = outcomes.get(key);
     if (after === undefined || after.some((remaining) => isSame(diagnostic, remaining, edits))) return undefined;
+    const { clears } = fix;
+    if (clears !== undefined) {
+      const elsewhere = before.filter(({ span }) => !contains(clears, span));
+      return addsNoError(elsewhere, after, edits) ? fix : undefined;
+    }
     // A violation of the language hides the verdict on a plan, so its fix may reveal a refusal.
     const relevant = (isOfLanguage(diagnostic) && isError(diagnostic) ? after.filter(isOfLanguage) : after).filter(
       (remaining) => !isOfLaterStep(remaining, fix),

@@ -57,7 +57,11 @@ export function withoutBrokenFixes(
 export function offerFixes(
   open: OpenProject,
   diagnostics: readonly Diagnostic[],
-  { protocol, plans }: Pick<FixContext, "protocol" | "plans">,
+  {
+    protocol,
+    plans,
+    services = [],
+  }: Pick<FixContext, "protocol" | "plans"> & { readonly services?: FixContext["services"] | undefined },
   compile: Compile,
   isSelected: (diagnostic: Diagnostic) => boolean = () => true,
   hasTime: () => boolean = () => true,
@@ -66,6 +70,7 @@ export function offerFixes(
     open,
     protocol,
     plans,
+    services,
     texts: textsOf(open),
     localsAt: (span) => localsAt(open, span),
     loopBodyAt: (loop) => loopBodyAt(open, loop),

@@ -9,6 +9,7 @@ import { computeBefore } from "./computeBefore.ts";
 import { deduplicate } from "./deduplicate.ts";
 import { delayOutputs } from "./delayOutputs.ts";
 import { giveUpOrder } from "./giveUpOrder.ts";
+import { hostService } from "./hostService.ts";
 import { declareUnordered, routeBySender } from "./keepOrder.ts";
 import { nameBorrowers } from "./nameBorrowers.ts";
 import { storeCopy } from "./storeCopy.ts";
@@ -46,8 +47,8 @@ const NEED_A_PLAN: readonly Proposer[] = [dropPartitioning, routeBySender, decla
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   // These ignore everything but a refused partitioning.
   const general = [changeKey, separateBlocker, nameBorrowers, dropPartitioning];
-  const hasServices = context.protocol.roles.some(({ isService }) => isService);
-  return [storeCopy, ...(proposers[diagnostic.code] ?? []), writeStages, ...general]
+  const hasServices = context.services.length > 0 || context.protocol.roles.some(({ isService }) => isService);
+  return [storeCopy, ...(proposers[diagnostic.code] ?? []), writeStages, ...general, hostService]
     .filter((propose) => !hasServices || !NEED_A_PLAN.includes(propose))
     .flatMap((propose) => propose(diagnostic, context));
 }

@@ -12,10 +12,8 @@ export interface ModuleExport {
 
 /** `Diagnostic` is a parameter because the diagnostics lie above the model. */
 export type ProofOutcome<Diagnostic> = {
-  /** Results that would be silently wrong. They stand even if the abstract interpreter accepts the service. */
+  /** Results that would be silently wrong. They stand whether or not the service is hosted. */
   readonly errors: readonly Diagnostic[];
-  /** For a service that does not run plain; see {@link PlainService.state}. */
-  readonly state?: CopiedState | undefined;
 } & (
   | {
       readonly kind: "proved";
@@ -27,7 +25,7 @@ export type ProofOutcome<Diagnostic> = {
       /** The uses that `isolated` covers. */
       readonly promised: readonly string[];
     }
-  /** The service uses a feature that only the hosted runtime has. */
-  | { readonly kind: "ineligible"; readonly reason: string }
-  | { readonly kind: "refused"; readonly reason: string; readonly diagnostics: readonly Diagnostic[] }
+  /** The service is hosted, or wrongly declared, so the passes for roles check it. */
+  | { readonly kind: "ineligible"; readonly reason: string; readonly state?: CopiedState | undefined }
+  | { readonly kind: "refused"; readonly diagnostics: readonly Diagnostic[] }
 );

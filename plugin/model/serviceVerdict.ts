@@ -26,12 +26,22 @@ export interface ProvedService extends DeclaredService {
 
 export interface HostedService extends DeclaredService {
   readonly plain?: never;
-  /** Why it does not run plain. */
+  /** The declaration that makes it hosted. */
   readonly reason: string;
   readonly state?: CopiedState;
 }
 
-export type ServiceVerdict = ProvedService | HostedService;
+/** It does not say that it is hosted, and cannot run plain. */
+export interface RefusedService extends DeclaredService {
+  readonly plain?: never;
+  readonly reason?: never;
+  readonly state?: never;
+  readonly decorator: Span;
+  /** The place of each refusal, and the method in which that lies. */
+  readonly refusals: readonly { readonly span: Span; readonly method: string | undefined }[];
+}
+
+export type ServiceVerdict = ProvedService | HostedService | RefusedService;
 
 export function provedAmong(services: readonly ServiceVerdict[] = []): readonly ProvedService[] {
   return services.filter((service) => service.plain !== undefined);

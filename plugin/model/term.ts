@@ -129,7 +129,7 @@ export function ownerOf(term: Term, property: string): Term | undefined {
 
 /** A value that an activation takes from its host, which records it for replays. */
 export interface Input {
-  /** All readings of the clock in one activation agree. Each draw is a new value. */
+  /** No analysis assumes that two readings of the clock agree. Each draw is a new value. */
   readonly source: "clock" | "random" | "environment";
   /** The function, as authors write it: `Date.now`, `new Date`, `Math.random`, `randomUUID`. */
   readonly name: string;

@@ -4,9 +4,9 @@
  *
  *     @On() close(m: { samples: number[] }): void { this.server.closed({ mean: sum(m.samples) / m.samples.length }); }
  *
- * That gets RVN382 if the receiver is partitioned and lists its entries sorted by `mean`. It is a warning, because the
- * divisor may never be zero, and the send fails loudly if it is. A client can certainly make `m.sum / m.count` NaN, so
- * that is the error RVN383. A guarded send gets neither:
+ * That gets RVN382 if the receiver is partitioned and lists its entries sorted by `mean`. A comment can disable it, because
+ * the divisor may never be zero, and the send fails loudly if it is. A client can certainly make `m.sum / m.count` NaN, so
+ * no comment disables that error, RVN383. A guarded send gets neither:
  *
  *     if (Number.isFinite(mean)) this.server.closed({ mean });
  */

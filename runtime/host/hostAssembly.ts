@@ -70,7 +70,7 @@ import { locateField, memberOf } from "../wire/routing/fieldPaths.ts";
 import { shareOf } from "../wire/routing/shares.ts";
 import { messageOf } from "../wire/routing/variants.ts";
 import { InitialTimers } from "./scope/initialTimers.ts";
-import { machineInputs } from "./scope/inputs.ts";
+import { Inputs, machineInputs } from "./scope/inputs.ts";
 import { guardCode } from "../state/constants/guardCode.ts";
 import { requirePrivateFields } from "../state/hiddenProperties.ts";
 import { encodedOf, bytesOf } from "../wire/codec/block.ts";
@@ -181,7 +181,8 @@ export abstract class HostAssembly {
 
     // The component's constructor uses these.
     const globals = (parts.async ?? parts.analysed)?.globals ?? (Object.create(globalThis) as object);
-    const scope = new HostScope(inputs, globals, () => this.#refuseScheduling());
+    const isService = describeRole(role.roleClass)?.isService === true;
+    const scope = new HostScope(new Inputs(inputs, isService), globals, () => this.#refuseScheduling());
     this.scope = scope;
     const { isFront } = routes.deployed;
     if (isFront) this.front = requirePart(parts, "coordination", instance).createFront(role);

@@ -1,6 +1,7 @@
 import { compileForThreads } from "../../plugin/compileForThreads.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
 import { describeServices, describeThreadsOnly } from "../../plugin/describe/describeServices.ts";
+import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import { withClusters } from "../../plugin/withClusters.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 
@@ -19,8 +20,15 @@ const WITH_HANDLE = {
 };
 const WITHOUT_KEY = { step: "++this.total", members: "private total = 0;" };
 
+const EVERY = { members: "@Every(1000) reset(): void { this.counts.clear(); }" };
+
+function openClasses(...classes: readonly string[]): OpenProject {
+  const imports = 'import { After, Ask, Durable, Every, On, Service, timers } from "riven";';
+  return openInMemory({ "services.ts": imports + classes.join("") });
+}
+
 function check(...classes: readonly string[]) {
-  const open = openInMemory({ "services.ts": `import { Ask, Durable, Service } from "riven";${classes.join("")}` });
+  const open = openClasses(...classes);
   const analysed = new Set<string>();
   const options = { typeCheckOutput: false };
   const result = compileForThreads(open, { ...options, beforeHandler: (name) => analysed.add(name) });
@@ -55,7 +63,9 @@ it("leaves the plain services of a module out of the analysis of a durable one",
   const classes = [counter("Visits"), counter("Told", WITH_HANDLE), counter("Stored", { field: "@Durable()" })];
   const { result, analysed, build } = check(...classes);
   expect([analysed, codesOf(result)]).toEqual([["Stored.count"], []]);
-  expect(describeServices(result)[2]).toMatch(/^Stored is partitioned by page\. It does not run plain: /);
+  expect(describeServices(result)[2]).toMatch(
+    /^Stored is partitioned by page\. It is hosted, because `counts` is durable/,
+  );
   const built = build();
   expect(Object.keys(built.schema?.roles ?? {})).toEqual(["Visits", "Stored", "Client"]);
   expect(serviceModule(built)).toContain("roles: [Visits, Stored, Told]");
@@ -64,6 +74,9 @@ it("leaves the plain services of a module out of the analysis of a durable one",
 it.each([
   ["RVN100", { step: '"one"' }],
   ["RVN410", { options: '{ restart: "never" as "alone" }' }],
+  ["RVN410", { options: "{ hosted: false as true }" }],
+  ["RVN112", { members: "@Ask() sum(page: string, ...steps: number[]): number { return steps.length; }" }],
+  ["RVN196", { members: "@On() note(page: string): void { this.counts.delete(page); }" }],
   ["RVN112", { members: "@Ask() private peek(page: string): string { return page; }" }],
 ])("still reports %s", (code, changes) => {
   const { result } = check(counter("Visits", changes));
@@ -81,6 +94,38 @@ it("shows one refusal of a service that has no key, and none of its neighbours",
   expect(result.diagnostics).toHaveLength(1);
   expect(result.diagnostics[0]?.span.start).toBeGreaterThanOrEqual(totals?.start ?? Infinity);
   expect(result.diagnostics[0]?.span.end).toBeLessThanOrEqual(totals?.end ?? 0);
+});
+
+describe("how a class runs", () => {
+  it.each([
+    ["a timer of roles", EVERY],
+    ["named timers", { members: 'private timers = timers<"due">(); @After("due") end(): void {}' }],
+  ])("refuses %s without running the interpreter, unless the class says that it is hosted", (_, feature) => {
+    const { result, analysed } = check(counter("Visits", feature));
+    expect([codesOf(result), analysed]).toEqual([["RVN154"], []]);
+    const hosted = check(counter("Visits", { ...feature, options: "{ hosted: true }" })).result;
+    expect(codesOf(hosted)).toEqual([]);
+    expect(describeServices(hosted)[0]).toMatch(/It is hosted, because it has `hosted`\.$/);
+  });
+
+  it.each([
+    ["{ hosted: true }", EVERY],
+    [
+      '{ borrows: ["move"] }',
+      { members: "@Ask() move(a: string, b: string): void { this.counts.set(a, 0); this.counts.set(b, 1); }" },
+    ],
+    [undefined, WITHOUT_KEY],
+  ])("offers the option %s only if the class then has no error", (option, changes) => {
+    const { diagnostics } = compileForThreads(openClasses(counter("Visits", changes)), { emit: false, fixes: true });
+    const offered = diagnostics.map(({ fixes }) => fixes.flatMap(({ edits }) => edits.map(({ newText }) => newText)));
+    expect(offered).toEqual([option === undefined ? [] : [option]]);
+  });
+
+  it("refuses a durable entry that only a timer removes", () => {
+    const members = "@Ask() forget(page: string): void { setTimeout(() => void this.counts.delete(page), 1000); }";
+    const { diagnostics } = check(counter("Codes", { field: "@Durable()", members })).result;
+    expect(diagnostics).toMatchObject([{ code: "RVN165", severity: "error" }]);
+  });
 });
 
 it("keeps a comment that disables a hint about clusters", () => {

@@ -32,7 +32,7 @@ class History {
 }
 
 /** Holds partitioned entries in a field and in a helper object, and further entries below one key. */
-@Service({ by: "user" })
+@Service({ by: "user", hosted: true })
 export class Sessions {
   private readonly visits = new Map<string, Visit>();
   private readonly registry = new Registry();

@@ -9,9 +9,11 @@
  * It is not lost if the role also has this handler:
  *
  *     @OnRecover() resume() { for (const id of this.seen) this.timers.due.set(1000, id); }
+ *
+ * Any recovery that writes a field of the timer counts, at once or in a timer of its own: it may also clear the entries.
  */
 import { isInitialTimer } from "../../../decorators/conventions.ts";
-import { findStateField, type Role } from "../../model/protocol.ts";
+import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { type Span, contains, isSameSpan } from "../../model/span.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
 
@@ -34,7 +36,11 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
       if (fired !== undefined) restored.add(fired);
     }
   }
-  const restartsCallbacks = [...restored].some(({ body }) => body?.continues !== undefined);
+  const durableWrites = (handler: Handler): readonly StateAccess[] =>
+    inferFootprint(role, handler).accesses.filter(
+      (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
+    );
+  const recovered = new Set([...restored].flatMap(durableWrites).map(({ cell }) => cell.field));
   // A restart runs the constructor again, and so starts these timers.
   const repeated = role.handlers
     .filter(({ name }) => isInitialTimer(name))
@@ -42,15 +48,18 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
   const lost = role.handlers.flatMap((handler): readonly LostTimer[] => {
     const { name, trigger, body, nameSpan } = handler;
     if (isInitialTimer(name)) return [];
-    const writes = inferFootprint(role, handler).accesses.filter(
-      (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
-    );
-    if (trigger.kind === "after" && !restored.has(handler))
+    const writes = durableWrites(handler);
+    const isRecovered = (written: readonly StateAccess[]): boolean =>
+      written.some(({ cell }) => recovered.has(cell.field));
+    if (trigger.kind === "after" && !isRecovered(writes))
       return writes.slice(0, 1).map((write) => ({ timer: trigger.timer, span: nameSpan, write }));
-    const callbacks = (restartsCallbacks ? [] : (body?.timedWrites ?? [])).flatMap(({ timer: span, write: at }) =>
+    const callbacks = (body?.timedWrites ?? []).flatMap(({ timer: span, write: at }) =>
       writes.filter((write) => contains(at, write.span)).map((write) => ({ timer: undefined, span, write })),
     );
-    return callbacks.filter(({ span }) => !repeated.some((start) => isSameSpan(start, span))).slice(0, 1);
+    const isLost = ({ span }: LostTimer): boolean =>
+      !repeated.some((start) => isSameSpan(start, span)) &&
+      !isRecovered(callbacks.filter((other) => isSameSpan(other.span, span)).map(({ write }) => write));
+    return callbacks.filter(isLost).slice(0, 1);
   });
   return [...new Map(lost.map((timer) => [JSON.stringify(timer.span), timer])).values()];
 }

@@ -1,8 +1,8 @@
 /**
- * Applies `riven-disable-*` comments, and reports malformed or unused ones. Errors cannot be disabled, because a
+ * Applies `riven-disable-*` comments, and reports malformed or unused ones. Most errors cannot be disabled, because a
  * comment does not make an unsafe rewrite safe.
  */
-import { catalog, isCode, type Code } from "../catalog.ts";
+import { canBeDisabled, catalog, isCode, type Code } from "../catalog.ts";
 import { createDiagnostic } from "../createDiagnostic.ts";
 import { type Diagnostic, type Fix, isError } from "../diagnostic.ts";
 import { nearestName } from "../nearestName.ts";
@@ -19,8 +19,10 @@ const VERIFIER_WARNINGS: readonly Code[] = ["RVN264", "RVN434", "RVN435"];
 export function isDisabled(diagnostic: Diagnostic, comments: readonly DisablingComment[]): boolean {
   const namesCode = (comment: DisablingComment): boolean =>
     codesIn(comment).some(({ text }) => text === diagnostic.code);
-  return (
-    !isError(diagnostic) && comments.some((comment) => namesCode(comment) && scopeOf(comment)?.(diagnostic) === true)
+  const mayDisable = ({ reason }: DisablingComment): boolean =>
+    !isError(diagnostic) || (catalog[diagnostic.code].isWaivable === true && reason !== "");
+  return comments.some(
+    (comment) => mayDisable(comment) && namesCode(comment) && scopeOf(comment)?.(diagnostic) === true,
   );
 }
 
@@ -38,7 +40,7 @@ export function applyDisablingComments(
       ...words.flatMap((word) => {
         const code = word.text;
         if (!isCode(code)) return [unknownCode(comment, word)];
-        if (isError(catalog[code])) return [errorDisabled(comment, word, code)];
+        if (!canBeDisabled(code)) return [errorDisabled(comment, word, code)];
         if (!comment.own || VERIFIER_WARNINGS.includes(code)) return [];
         const isUsed = diagnostics.some((diagnostic) => diagnostic.code === code && isInScope(diagnostic));
         return isUsed ? [] : [unusedCode(comment, word, code)];
@@ -90,9 +92,7 @@ function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
 }
 
 function unknownCode(comment: DisablingComment, word: Word): Diagnostic {
-  const codes = Object.keys(catalog)
-    .filter(isCode)
-    .filter((code) => !isError(catalog[code]));
+  const codes = Object.keys(catalog).filter(isCode).filter(canBeDisabled);
   const suggestion =
     codes.find((code) => code === word.text.toUpperCase() || catalog[code].name === word.text) ??
     nearestName(word.text, codes);

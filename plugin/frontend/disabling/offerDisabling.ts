@@ -1,11 +1,12 @@
-/** Offers a fix that disables a warning or hint with a comment above its line. The author must add the reason. */
+/** Offers a fix that disables a diagnostic with a comment above its line. The author must add the reason. */
+import { catalog } from "../../diagnostics/catalog.ts";
 import type { Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
 import { spanBetween } from "../syntax/source/spanOf.ts";
 import { tokenAfter } from "./tokenAfter.ts";
 
 export function offerDisabling(open: OpenProject, diagnostic: Diagnostic): Diagnostic {
-  if (diagnostic.severity === "error") return diagnostic;
+  if (diagnostic.severity === "error" && catalog[diagnostic.code].isWaivable !== true) return diagnostic;
   const fix = disable(open, diagnostic);
   return fix === undefined ? diagnostic : { ...diagnostic, fixes: [...diagnostic.fixes, fix] };
 }

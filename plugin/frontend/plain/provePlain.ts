@@ -19,7 +19,13 @@ import { MethodRoutes } from "./keys/routes.ts";
 import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
 import { Refusals } from "./refusals.ts";
-import { readServiceClass, resultTypeOf, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
+import {
+  readServiceClass,
+  resultTypeOf,
+  type FunctionCode,
+  type HostedFeature,
+  type ServiceClass,
+} from "./serviceClass.ts";
 import { changedFields, checkModules, reportChangedFields } from "./sharedState.ts";
 import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
@@ -33,28 +39,31 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const signatures = new ServiceSignatures(service, refusals);
   const parameters = readParameters(service, signatures);
   const { hostedBecause } = service;
+  if (hostedBecause === undefined && service.needsHost.length > 0) return refuseUnhosted(service, service.needsHost);
   const ofProject = new ServiceFacts(service, parameters);
   // The other modules of too large a project count as packages, which only `isolated` allows.
   const facts = ofProject.isComplete
     ? ofProject
     : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
-  const reason = hostedBecause ?? "it reaches too much code";
+  const tooLarge = [{ node: service.node.name ?? service.node, what: "so much code" }];
   if (!facts.isComplete)
-    return { kind: "ineligible", reason, state: everyCopyAsState(service, parameters), errors: [] };
+    return hostedBecause === undefined
+      ? refuseUnhosted(service, tooLarge)
+      : { kind: "ineligible", reason: hostedBecause, state: everyCopyAsState(service, parameters), errors: [] };
   const state = findCopiedState(facts, parameters);
   const catches = findUnreachableCatches(facts);
-  // The abstract interpreter checks whatever this proof does not accept.
-  const ifHosted = [...catches, ...findAwaitedVoidCalls(facts)];
-  if (hostedBecause !== undefined)
-    return { kind: "ineligible", reason, state, errors: [...findOutParameters(facts, parameters), ...ifHosted] };
+  if (hostedBecause !== undefined) {
+    const errors = [...findOutParameters(facts, parameters), ...catches, ...findAwaitedVoidCalls(facts)];
+    return { kind: "ineligible", reason: hostedBecause, state, errors };
+  }
 
   const topLevels = new TopLevels(facts, signatures, refusals);
   if (facts !== ofProject && !service.options.has("isolated")) {
     checkPromise(facts, foreignUses(facts, topLevels), refusals);
     const { diagnostics } = refusals;
     return diagnostics.length > 0
-      ? { kind: "refused", reason, diagnostics, state, errors: ifHosted }
-      : { kind: "ineligible", reason, state, errors: ifHosted };
+      ? { kind: "refused", diagnostics, errors: catches }
+      : refuseUnhosted(service, tooLarge);
   }
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [
@@ -63,15 +72,16 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   ];
   const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({
     kind: "refused",
-    reason: diagnostics[0]?.message ?? "",
     diagnostics,
-    state,
-    errors: [...errors, ...ifHosted],
+    errors: [...errors, ...catches],
   });
   const foreign = foreignUses(facts, topLevels);
   const ports = portsOf(facts);
-  if (ports === undefined || foreign.some(({ what }) => what === "`riven`"))
-    return { kind: "ineligible", reason: "it uses a feature of roles", state, errors: [...errors, ...ifHosted] };
+  const ofRoles = [
+    ...foreign.flatMap(({ node, what }) => (what === "`riven`" ? { node, what: "a feature of roles" } : [])),
+    ...ports.flatMap(({ node, name }) => (name === undefined ? { node, what: "a port like this" } : [])),
+  ];
+  if (ofRoles.length > 0) return refuseUnhosted(service, ofRoles);
 
   const { isWhole } = service;
   const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
@@ -119,7 +129,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     methods,
     ...(state && { state }),
     definitions: signatures.describer.definitions(),
-    ports,
+    ports: [...new Set(ports.flatMap(({ name }) => name ?? []))],
     constants: topLevels.constants,
     sinks: topLevels.sinks,
     classes: [
@@ -137,6 +147,13 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     promised,
     errors: [...errors, ...catches],
   };
+}
+
+function refuseUnhosted({ open, role }: ServiceClass, features: readonly HostedFeature[]): PlainVerdict {
+  const refusals = new Refusals(open.root);
+  for (const { node, what } of features)
+    refusals.report(what, "RVN154", `\`${role.name}\` must be hosted, because it has ${what}`, node, {});
+  return { kind: "refused", diagnostics: refusals.diagnostics, errors: [] };
 }
 
 function readParameters(
@@ -157,18 +174,18 @@ function isEmitter(base: ts.Node, checker: ts.TypeChecker): boolean {
   return symbol?.name === "EventEmitter" && symbol.declarations?.some(isNodeEmitter) === true;
 }
 
-/** Returns undefined if a port has no constant name, or is made by a call. */
-function portsOf(facts: ServiceFacts): readonly string[] | undefined {
+/** A port lacks a name here if that is not constant, or if a call makes the port. */
+function portsOf(facts: ServiceFacts): readonly { readonly node: ts.Node; readonly name: string | undefined }[] {
   const reached = [...facts.state, ...facts.effects("send", "call").flatMap(({ objects }) => [...objects])];
-  const names = [...new Set(reached)]
+  return [...new Set(reached)]
     .filter(({ kind, name }) => kind === "handle" && name === "port")
     .map(({ node, phase }) => {
       const call = facts.service.open
         .fileAt(node.getSourceFile().fileName)
         ?.getDescendantAtStartWithWidth(node.getStart(), node.getWidth());
-      return phase !== "call" && call?.isKind(ts.SyntaxKind.CallExpression) === true ? portName(call) : undefined;
+      const isDeclared = phase !== "call" && call?.isKind(ts.SyntaxKind.CallExpression) === true;
+      return { node, name: isDeclared ? portName(call) : undefined };
     });
-  return names.every((name) => name !== undefined) ? [...new Set(names)] : undefined;
 }
 
 /** A predictor runs before its turn, and perhaps not at all, so it must have no effect. */

@@ -18,6 +18,12 @@ import { nameOf } from "./pointsTo/evaluate.ts";
 
 export type FunctionCode = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
 
+export interface HostedFeature {
+  readonly node: ts.Node;
+  /** A noun phrase. */
+  readonly what: string;
+}
+
 export interface ServiceClass {
   readonly open: OpenProject;
   readonly role: DecoratedClass;
@@ -36,13 +42,17 @@ export interface ServiceClass {
   readonly options: ReadonlyMap<string, ts.Node>;
   /** It has only `ahead`, and so is one instance. */
   readonly isWhole: boolean;
-  /** The feature for which only the abstract interpreter can check its keys. */
+  /** The declaration that makes it hosted. The abstract interpreter then checks its keys. */
   readonly hostedBecause: string | undefined;
+  /** The features that only a hosted service can have. */
+  readonly needsHost: readonly HostedFeature[];
   /** The modules of the project that each thread loads. */
   readonly modules: readonly ts.SourceFile[];
   /** Those, and the ones that are imported only for their types. */
   readonly imported: readonly ts.SourceFile[];
 }
+
+const NEVER_IN_A_SERVICE: ReadonlySet<string> = new Set(["On", "Stage"]);
 
 export function isCode(node: ts.Node | undefined): node is FunctionCode {
   return node !== undefined && ts.isFunctionLike(node) && !isErased(node);
@@ -60,7 +70,7 @@ export function initializerOf(declaration: ts.Node): ts.Expression | undefined {
   return isHolder && declaration.initializer ? unwrapped(declaration.initializer) : undefined;
 }
 
-/** Returns the service, or the reason why only the abstract interpreter can check it. */
+/** Returns the service, or the fault in its declaration, which the checks of the language report. */
 export function readServiceClass(open: OpenProject, role: DecoratedClass): ServiceClass | string {
   const node = role.node.compilerNode;
   const lineage = lineageOf(role.node);
@@ -68,7 +78,8 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   const exported = [...valueExports(node.getSourceFile(), open.checker)];
   const exportedAs = exported.find(([symbol]) => symbol.valueDeclaration === node)?.[1];
   const { files: modules } = evaluationOrder(open.program, [node.getSourceFile()]);
-  let hostedBecause = options.has("borrows") ? "it has `borrows`" : undefined;
+  const option = ["borrows", "hosted"].find((name) => options.has(name));
+  let hostedBecause = option && `it has \`${option}\``;
   if (role.decorator.computed !== undefined) return "an option of `@Service` is not a literal";
   if (exportedAs === undefined || hasModifier(node, ts.SyntaxKind.AbstractKeyword) || role.name === SERVICE_CLIENT)
     return "its class cannot be started";
@@ -79,22 +90,25 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
 
   const asked = new Set<string>();
   const triggered: FunctionCode[] = [];
+  const needsHost: HostedFeature[] = [];
   for (const member of lineage.classes.flatMap((owner) => [...owner.getMethods(), ...owner.getProperties()]))
-    for (const { name, computed } of rivenDecorators(member)) {
+    for (const { name, computed, node: decorator } of rivenDecorators(member)) {
       const isMethod = ts.isMethodDeclaration(member.compilerNode) && !member.isStatic();
       const isCallable =
         isMethod && !isNonPublic(member.compilerNode) && /^(?!then$)[\p{IDS}$_]/u.test(member.getName());
       if (name === "Ask" && isCallable) asked.add(member.getName());
       else if (isCode(member.compilerNode)) triggered.push(member.compilerNode);
-      if (name !== "Ask" || computed !== undefined || !isCallable)
-        hostedBecause ??= `\`${member.getName()}\` ${name === "Durable" ? "is durable" : `has \`@${name}\``}`;
+      const isMalformed = name === "Ask" ? computed !== undefined || !isCallable : NEVER_IN_A_SERVICE.has(name);
+      if (isMalformed) return `\`${member.getName()}\` cannot have this \`@${name}\``;
+      if (name === "Durable") hostedBecause ??= `\`${member.getName()}\` is durable`;
+      else if (name !== "Ask") needsHost.push({ node: decorator.compilerNode, what: `\`@${name}\`` });
     }
   const methods = new Map<string, FunctionCode>();
   for (const [name, { compilerNode }] of instanceMethods(role.node)) {
     if (!asked.has(name)) continue;
     if (!isCode(compilerNode)) return `\`${name}\` has no body`;
     if (compilerNode.parameters.some(({ dotDotDotToken }) => dotDotDotToken !== undefined))
-      hostedBecause ??= `\`${name}\` has no fixed list of parameters`;
+      return `\`${name}\` has no fixed list of parameters`;
     methods.set(name, compilerNode);
   }
   if (methods.size === 0) return hostedBecause ?? "it has no `@Ask` method";
@@ -109,9 +123,10 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
       if (candidate.name) cached(members, nameOf(candidate.name) ?? "", () => []).push(candidate);
   }
   const foreignBase = lineage.foreignBase?.compilerNode;
-  const isWhole = options.has("ahead") && options.size === 1;
+  const isWhole = options.has("ahead") && [...options.keys()].every((name) => ["ahead", "hosted"].includes(name));
   // Nothing restricts its uses of `this`, so it may have listeners of its own.
-  if (isWhole && foreignBase !== undefined) hostedBecause ??= "it has `ahead`, and a base class outside the project";
+  if (isWhole && foreignBase !== undefined)
+    needsHost.push({ node: foreignBase, what: "both `ahead` and a base class outside the project" });
   const imported = importedBy(node.getSourceFile(), open.checker);
   return {
     open,
@@ -126,6 +141,7 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
     options,
     isWhole,
     hostedBecause,
+    needsHost,
     modules,
     imported,
   };

@@ -1,17 +1,19 @@
 /** Reads what `@Service` implies: a plan that partitions the class, and a client that calls it. */
-import type { Expression } from "ts-morph";
+import { SyntaxKind, type Expression } from "ts-morph";
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import type { Report } from "../reporter.ts";
+import { withoutAssertions } from "../syntax/literalOf.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { optionsOf } from "./readIsolated.ts";
 import { aheadOptionOf } from "./readServicePredictors.ts";
 import { requestedChange } from "./requestedChange.ts";
 import { readComponent } from "./readComponents.ts";
 
-const OPTIONS = ["ahead", "by", "borrows", "isolated", "order", "restart"];
+const OPTIONS = ["ahead", "by", "borrows", "hosted", "isolated", "order", "restart"];
 
 /** The number with which a service is verified, and deployed by default. On threads it follows the cores. */
 const PARTITIONS = 2;
@@ -25,6 +27,12 @@ export function readServicePlan(role: DecoratedClass, open: OpenProject, report:
     options === undefined
       ? { name: "main", nameSpan: span, moves: undefined, by: undefined, into: undefined }
       : readComponent({ name: "main", nameNode: decorator.node, value: options }, OPTIONS, open, report, true);
+  const hosted = optionsOf(open, role).find((option) => option.name === "hosted")?.value;
+  if (hosted !== undefined && withoutAssertions(hosted).getKind() !== SyntaxKind.TrueKeyword)
+    report("RVN410", "`hosted` must be `true`", hosted, {
+      label: "not a valid value",
+      help: "write `hosted: true`, or remove `hosted`.",
+    });
   if (requestedChange(open, role) === "ahead") return { role: name, span, isService: true, components: [] };
   const ahead = aheadOptionOf(role);
   if (ahead !== undefined)

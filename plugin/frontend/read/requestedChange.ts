@@ -17,9 +17,10 @@ export type RequestedChange = "none" | "ahead" | "stages" | "rewrite";
 
 export function requestedChange(open: OpenProject, role: DecoratedClass): RequestedChange {
   if (role.isService) {
-    // Each option but `ahead` concerns a partitioning.
+    // Each option but `ahead` and `hosted` concerns a partitioning.
     const options = objectOf(role.decorator.node.getArguments()[0]);
-    return options?.getProperties().length === 1 && hasAhead(options) ? "ahead" : "rewrite";
+    const others = options?.getProperties().filter((option) => option !== options.getProperty("hosted"));
+    return others?.length === 1 && hasAhead(options) ? "ahead" : "rewrite";
   }
   const withStages = stageComponents(open, role).map(({ name }) => name);
   const components = componentsOf(open.plan, role)

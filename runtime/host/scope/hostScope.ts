@@ -10,7 +10,7 @@
 import { ambient, type CallPure } from "../../../decorators/ambient.ts";
 import type { Cause } from "../../wire/cause.ts";
 import type { DrawTest } from "./drawnKeys.ts";
-import { Inputs, type InputSource } from "./inputs.ts";
+import type { Inputs } from "./inputs.ts";
 
 /** The handler with which an activation starts. */
 interface Start {
@@ -65,8 +65,8 @@ export class HostScope {
   #outer: HostScope | undefined;
 
   /** @param globals The replacements for the globals that loaders bind. */
-  constructor(source: InputSource, globals: object, refuseScheduling: () => never) {
-    this.inputs = new Inputs(source);
+  constructor(inputs: Inputs, globals: object, refuseScheduling: () => never) {
+    this.inputs = inputs;
     this.#globals = globals;
     this.refuseScheduling = refuseScheduling;
   }

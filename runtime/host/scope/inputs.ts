@@ -3,8 +3,11 @@
  *
  *     @Ask() take(): Lease { return { id: randomUUID(), from: Date.now(), until: Date.now() + 1000 }; }
  *
- * An activation takes effect at one instant, so both calls of `Date.now()` return the same reading. For that reason
+ * A role's activation takes effect at one instant, so both calls of `Date.now()` return the same reading. For that reason
  * `while (Date.now() < end) {}` would never end, and throws after five seconds.
+ *
+ * A service stands for its plain class, so its clock advances. The analysis takes each reading for a new value, and only
+ * the partitions of one round must agree: they adopt the coordinator's reading, which stands still.
  */
 import { randomBytes, randomUUID } from "node:crypto";
 import { ambient } from "../../../decorators/ambient.ts";
@@ -38,6 +41,11 @@ export interface InputSource {
   draw<Kind extends InputKind>(kind: Kind, size: number, named?: Named): InputValues[Kind];
   /** Removes the latest draw from the record. */
   discard(): void;
+  /**
+   * Reads a clock once more within an activation. Without this method the clock advances by {@link simulatedAdvance},
+   * which needs no record.
+   */
+  readAgain?(kind: "clock" | "elapsed"): number;
 }
 
 /**
@@ -82,40 +90,45 @@ export function machineInputs(clocks = MACHINE_CLOCKS): InputSource {
     name: () => (prefix ??= randomBytes(6).toString("base64url")) + (names++).toString(36),
     origin: () => sources.name(0),
   };
-  return { draw: (kind, size) => sources[kind](size), discard: () => undefined };
+  return { draw: (kind, size) => sources[kind](size), discard: () => undefined, readAgain: (kind) => sources[kind](0) };
 }
 
-/** Gives the activations of one host their inputs. Each activation has one reading of each clock. */
+/** Gives the activations of one host their inputs. */
 export class Inputs {
   readonly #source: InputSource;
+  readonly #isService: boolean;
+  #isAdvancing = false;
   #clock: number | undefined;
   #elapsed: number | undefined;
   #readings = 0;
   /** The real time at which the running activation reached {@link MANY_READINGS}. */
   #busySince = 0;
 
-  constructor(source: InputSource) {
+  constructor(source: InputSource, isService = false) {
     this.#source = source;
+    this.#isService = isService;
   }
 
   begin(): void {
     this.#clock = this.#elapsed = undefined;
     this.#readings = 0;
+    this.#isAdvancing = this.#isService;
   }
 
   now(): number {
-    this.#countReading();
-    return (this.#clock ??= this.#source.draw("clock", 0));
+    if (this.#clock !== undefined) return this.#readAgain("clock", this.#clock);
+    return (this.#clock = this.#source.draw("clock", 0));
   }
 
   /** Gives the running activation the reading that another instance took for it. */
   adopt(clock: number): void {
     this.#clock = clock;
+    this.#isAdvancing = false;
   }
 
   elapsed(): number {
-    this.#countReading();
-    return (this.#elapsed ??= this.#source.draw("elapsed", 0));
+    if (this.#elapsed !== undefined) return this.#readAgain("elapsed", this.#elapsed);
+    return (this.#elapsed = this.#source.draw("elapsed", 0));
   }
 
   name(kind: "name" | "origin", named?: Named): string {
@@ -136,12 +149,19 @@ export class Inputs {
     throw new Error("No random id belongs to this partition. A function that is declared injective is not.");
   }
 
+  #readAgain(kind: "clock" | "elapsed", first: number): number {
+    this.#readings++;
+    if (this.#isAdvancing) return this.#source.readAgain?.(kind) ?? first + simulatedAdvance(this.#readings);
+    this.#endBusyWait();
+    return first;
+  }
+
   /**
    * Ends a loop that waits for the clock, which would block the whole process. A sweep of a large state reads it often
    * too, but ends.
    */
-  #countReading(): void {
-    if (++this.#readings < MANY_READINGS) return;
+  #endBusyWait(): void {
+    if (this.#readings < MANY_READINGS) return;
     const time = MACHINE_CLOCKS.elapsed();
     if (this.#readings === MANY_READINGS) this.#busySince = time;
     if (time - this.#busySince < BUSY_MILLISECONDS) return;
@@ -149,6 +169,14 @@ export class Inputs {
       "A loop seems to wait for the clock, which does not advance within an activation. Await a timer in every iteration.",
     );
   }
+}
+
+/**
+ * The milliseconds that have passed after some readings. A simulated sweep stays below the threshold, and so sees the same
+ * time with and without a round. A loop that waits for the clock passes it, and soon ends.
+ */
+function simulatedAdvance(readings: number): number {
+  return Math.max(0, readings - 256) ** 3;
 }
 
 const MANY_READINGS = 1_000_000;

@@ -123,7 +123,10 @@ describe("handles", () => {
 
   it.each([
     ["an optional callback", bump("done?.(count);", "done?: (count: number) => void")],
-    ["a promise", bump('this.counts.set(room, (await pool.query("")).rows.length);', "pool: Pool")],
+    [
+      "a promise",
+      '@Ask() async load(room: string, pool: Pool) { this.counts.set(room, (await pool.query("")).rows.length); }',
+    ],
     ["the only argument", '@Ask() greet(socket: Connection): void { socket.send("hello"); }'],
     [
       "a stored function",

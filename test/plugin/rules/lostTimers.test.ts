@@ -5,7 +5,7 @@ it.each([
   ["constructor() { this.start(); }", []],
   ["constructor() { this.start(); } @Ask() begin(): void { this.start(); }", []],
   ["@Ask() begin(): void { this.start(); } @Ask() again(): void { this.start(); }", ["RVN165"]],
-])("warns that a restart loses the timer of `%s` only if no constructor starts it again", (starter, codes) => {
+])("says that a restart loses the timer of `%s` only if no constructor starts it again", (starter, codes) => {
   const protocol = `import { Ask, Durable, Role } from "riven";
     @Role({ external: true }) export abstract class Web {}
     @Role() export class Cache { @Durable() private readonly all = new Set<string>(); private timer?: NodeJS.Timeout;

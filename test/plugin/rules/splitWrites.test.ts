@@ -31,3 +31,18 @@ it.each([
   const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }), { emit: false });
   expect(diagnostics.map(({ code }) => code)).toEqual(warns ? ["RVN167"] : []);
 });
+
+it.each([
+  ["", ["error RVN167"]],
+  ["// riven-disable-next-line RVN167", ["error RVN167", "warning RVN151"]],
+  ["// riven-disable-next-line RVN167 -- a stale id does no harm", []],
+])("is an error that only a comment with a reason disables: %s", (comment, expected) => {
+  const protocol = `import { Durable, On, Role } from "riven";
+    @Role() export class Shop {
+      @Durable() private readonly all = new Set<string>();
+      @On() async buy(m: { id: string }): Promise<void> { ${ADD}
+        ${comment}
+        await new Promise((resolve) => setTimeout(resolve, 10)); ${DELETE} } }`;
+  const { diagnostics } = compileProject(openInMemory({ "protocol.ts": protocol }), { emit: false });
+  expect(diagnostics.map(({ severity, code }) => `${severity} ${code}`)).toEqual(expected);
+});

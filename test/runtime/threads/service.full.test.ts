@@ -114,7 +114,7 @@ describe("a service on threads", () => {
 
   it("says that stopping has cancelled a timeout", async () => {
     const bank = await openBank();
-    await bank.depositSoon("ada");
+    await bank.reviewLater("ada");
     await stop(bank);
     expect(lines.at(-1)).toBe("Bank has stopped, and has cancelled its pending timers and requests.");
   });

@@ -36,9 +36,9 @@ const DESCRIBED = {
         watch(id, (bytes) => { this.latest.set(id, bytes); send(bytes); });
       }`,
   }),
-  "rest.ts": sourceOf({
-    members: `private lists = new Map<string, string[]>();
-      @Ask() put(id: string, ...items: string[]): string[] { const list = [...items]; this.lists.set(id, list); return list; }
+  "stored.ts": sourceOf({
+    members: `@Durable() private lists = new Map<string, string[]>();
+      @Ask() put(id: string, items: string[]): string[] { const list = [...items]; this.lists.set(id, list); return list; }
       @Ask() copy(id: string): string[] { return [...(this.lists.get(id) ?? [])]; }`,
   }),
   "results.ts": sourceOf({
@@ -272,8 +272,8 @@ describe("the description of a service", () => {
     expect(ports).toEqual(["store"]);
   });
 
-  it("finds the state in the results of a service that cannot run plain", () => {
-    expect(verdicts.get("rest.ts")).toMatchObject({ kind: "ineligible", state: { results: [["put", true]] } });
+  it("finds the state in the results of a hosted service", () => {
+    expect(verdicts.get("stored.ts")).toMatchObject({ kind: "ineligible", state: { results: [["put", true]] } });
   });
 
   it("marks a package's value as state only if the service stores it", () => {
@@ -324,7 +324,10 @@ describe("the description of a service", () => {
 
   it("marks the state that a durable service hands out, and refuses its filled argument", () => {
     const verdict = verdicts.get("durable.ts");
-    expect(verdict?.state).toEqual({ results: [["list", [[null, true]]]], events: [["turned", [["1", true]]]] });
+    expect(verdict?.kind === "ineligible" && verdict.state).toEqual({
+      results: [["list", [[null, true]]]],
+      events: [["turned", [["1", true]]]],
+    });
     expect(summarise(verdict)).toBe("ineligible, error RVN196");
   });
 

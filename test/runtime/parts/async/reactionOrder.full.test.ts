@@ -4,7 +4,7 @@ import { quorum } from "../../../../decorators/index.ts";
 import { Continuations } from "../../../../runtime/parts/async/continuations.ts";
 import { ASYNC_GLOBALS } from "../../../../runtime/parts/async/hostedTimers.ts";
 import { HostScope } from "../../../../runtime/host/scope/hostScope.ts";
-import { machineInputs } from "../../../../runtime/host/scope/inputs.ts";
+import { Inputs, machineInputs } from "../../../../runtime/host/scope/inputs.ts";
 import { bindModule } from "../../../../plugin/loader/bindModule.ts";
 import { byTier } from "../../../support/tier.ts";
 import { fail } from "node:assert";
@@ -108,7 +108,7 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
     seed: SEED,
     numRuns,
   });
-  const scope = new HostScope(machineInputs(), ASYNC_GLOBALS, () => fail());
+  const scope = new HostScope(new Inputs(machineInputs()), ASYNC_GLOBALS, () => fail());
   const host = new Continuations({
     scope,
     save: () => () => undefined,

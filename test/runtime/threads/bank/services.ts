@@ -45,9 +45,8 @@ export class Bank {
     return this.balances.get(account) ?? 0;
   }
 
-  @Ask() depositSoon(account: string): void {
-    // riven-disable-next-line RVN165 -- the tests stop the service before this timer
-    setTimeout(() => this.balances.set(account, 1), 3_600_000);
+  @Ask() reviewLater(account: string): void {
+    setTimeout(() => this.balances.has(account), 3_600_000);
   }
 
   @Ask() refuse(account: string): void {

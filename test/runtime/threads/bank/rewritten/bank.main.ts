@@ -45,14 +45,13 @@ export class BankMain {
     return this.balances.get(account) ?? 0;
   }
 
-  @Ask() depositSoon(account: string): void {
-    // riven-disable-next-line RVN165 -- the tests stop the service before this timer
-    setTimeout(() => this.balances.set(account, 1), 3_600_000);
+  @Ask() reviewLater(account: string): void {
+    setTimeout(() => this.balances.has(account), 3_600_000);
   }
 
   @Ask() refuse(account: string): void {
     throw new Error(`${String(this.balances.get(account))} is refused`, { cause: new RangeError("by policy") });
   }
 }
-// riven checksum 758baf5c
+// riven checksum f0d0f5ac
 //# sourceMappingURL=bank.main.ts.map

@@ -7,7 +7,7 @@
 import type { KeyValue, RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "541c3ae2c63167cd",
+  messages: "2b35b48811b0604c",
   roles: {
     Bank: {
       components: {
@@ -35,7 +35,7 @@ export const routing: RoutingTable = {
           },
         },
         crash: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
-        depositSoon: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
+        reviewLater: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
         refuse: { component: "main", key: (m: { account: string }) => m.account, by: "m.account" },
       },
       timers: {},
@@ -55,4 +55,4 @@ export const routing: RoutingTable = {
     },
   },
 };
-// riven checksum 3a2873a4
+// riven checksum 15568d3f

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/bank/services.ts",
     "folder": "test/runtime/threads/bank/rewritten",
-    "digest": "596405469c3afd67",
+    "digest": "631a72396a6b3fbe",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -72,7 +72,7 @@ export const schema: ProtocolSchema = {
           "reply": {"kind": "number"},
           "senders": ["Client"]
         },
-        "depositSoon": {
+        "reviewLater": {
           "payload": {"kind": "object", "properties": [{"name": "account", "schema": {"kind": "string"}}]},
           "parameters": ["account"],
           "reply": {"kind": "undefined"},
@@ -160,7 +160,7 @@ export const schema: ProtocolSchema = {
     "Bank.balance": ["frozen"],
     "Bank.transfer": ["frozen"],
     "Bank.crash": ["frozen"],
-    "Bank.depositSoon": ["frozen"],
+    "Bank.reviewLater": ["frozen"],
     "Bank.refuse": ["frozen"],
     "Tickets.next": ["frozen"],
     "Tickets.punched": ["frozen"],
@@ -171,11 +171,11 @@ export const schema: ProtocolSchema = {
   "errors": ["Overdrawn"],
   "plan": {
     "payloads": {
-      "Bank.depositSoon": ["closed"],
+      "Bank.reviewLater": ["closed"],
       "Tickets.punched": ["closed"],
       "Tickets.approved": ["closed"],
       "Tickets.approvedAtOnce": ["closed"]
     }
   }
 };
-// riven checksum 89f365ac
+// riven checksum c5c45120

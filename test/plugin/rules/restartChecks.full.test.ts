@@ -1,4 +1,4 @@
-import { warnOfLostTimers, warnOfUnreachableRecovery } from "../../../plugin/rules/restartWarnings.ts";
+import { refuseLostTimers, warnOfUnreachableRecovery } from "../../../plugin/rules/restartChecks.ts";
 import { readSource } from "../../support/readSource.ts";
 
 const role = (name: string, members: string): string => `
@@ -13,7 +13,7 @@ const role = (name: string, members: string): string => `
     ${members}
   }`;
 
-it("warns of a timer that updates durable state unless a recovery handler sets it, directly or indirectly", () => {
+it("refuses a timer that updates durable state unless a recovery handler sets it, directly or indirectly", () => {
   const resume = (statement: string): string =>
     `@OnRecover() resume(): void { for (const id of this.leases) ${statement}; }`;
   const { protocol } = readSource(
@@ -26,7 +26,7 @@ it("warns of a timer that updates durable state unless a recovery handler sets i
     ].join("\n"),
   );
   const warned = protocol.roles.map((one) =>
-    warnOfLostTimers({ ...protocol, roles: [one] }).map(({ message }) => message),
+    refuseLostTimers({ ...protocol, roles: [one] }).map(({ message }) => message),
   );
   const warning: unknown = expect.stringMatching(/loses the timer `expiry`/);
   expect(warned).toEqual([[warning], [warning], [], []]);
@@ -42,7 +42,19 @@ it.each([
     "@OnRecover() resume(): void { for (const id of this.leases) setTimeout(() => this.drop(id), 5); }",
     0,
   ],
-])("decides whether to warn of a callback that %s", (_, body, members, count) => {
+  [
+    "recovery makes needless",
+    "setTimeout(() => this.drop(m.id), 5);",
+    "@OnRecover() end() { this.leases.clear(); }",
+    0,
+  ],
+  [
+    "recovery ignores, although it starts another",
+    "setTimeout(() => this.drop(m.id), 5);",
+    "@OnRecover() resume(): void { setTimeout(() => this.seen.clear(), 5); }",
+    1,
+  ],
+])("decides whether to refuse a callback that %s", (_, body, members, count) => {
   const { protocol } = readSource(`import { Durable, On, OnRecover, Role } from "riven";
     @Role() export class Leases {
       @Durable() private readonly leases = new Set<string>();
@@ -51,7 +63,7 @@ it.each([
       @On() take(m: { id: string }): void { ${body} }
       ${members}
     }`);
-  expect(warnOfLostTimers(protocol)).toHaveLength(count);
+  expect(refuseLostTimers(protocol)).toHaveLength(count);
 });
 
 it.each([

@@ -1,8 +1,7 @@
 /**
- * Warns of code that a restart leaves incomplete, or never reaches. The warnings concern the protocol, whatever its
- * plan.
+ * Reports code that a restart leaves incomplete, or never reaches. These checks concern the protocol, whatever its plan.
  *
- * Warns (RVN167) that a crash during the wait would leave the id in the durable `pending` for ever:
+ * Refused (RVN167), because a crash during the wait would leave the id in the durable `pending` for ever:
  *
  *     @Durable() private readonly pending = new Set<string>();
  *     @On() async reserve(m: { id: string }) {
@@ -11,7 +10,7 @@
  *       this.pending.delete(m.id);
  *     }
  *
- * Is silent once the role has a recovery handler:
+ * Accepted once the role has a recovery handler:
  *
  *     @OnRecover() release() { this.pending.clear(); }
  *
@@ -24,7 +23,7 @@ import { isStored, type Protocol } from "../model/protocol.ts";
 import { headline } from "./wording.ts";
 
 /** Reports RVN165: a restart loses a pending timer but keeps the durable state that the timer would have changed. */
-export function warnOfLostTimers({ roles }: Protocol): readonly Diagnostic[] {
+export function refuseLostTimers({ roles }: Protocol): readonly Diagnostic[] {
   return roles.flatMap(findLostTimers).map(({ timer, span, write }) =>
     createDiagnostic(
       "RVN165",
@@ -57,7 +56,7 @@ export function warnOfUnreachableRecovery({ roles }: Protocol): readonly Diagnos
 }
 
 /** Reports RVN167: a crash ends a suspended handler, and keeps the durable writes that it has made so far. */
-export function warnOfSplitWrites({ roles }: Protocol): readonly Diagnostic[] {
+export function refuseSplitWrites({ roles }: Protocol): readonly Diagnostic[] {
   const splits = roles
     .filter(({ handlers }) => !handlers.some(({ trigger }) => trigger.kind === "recover"))
     .flatMap(({ handlers }) => handlers.flatMap(({ body }) => body?.splitWrite ?? []));

@@ -123,7 +123,7 @@ function createProject(): Project {
     skipFileDependencyResolution: true,
     compilerOptions: {
       target: ts.ScriptTarget.ES2022,
-      lib: ["lib.es2023.d.ts", "lib.esnext.decorators.d.ts"],
+      lib: ["lib.es2023.d.ts", "lib.esnext.decorators.d.ts", "lib.esnext.temporal.d.ts"],
       module: ts.ModuleKind.Preserve,
       moduleResolution: ts.ModuleResolutionKind.Bundler,
       moduleDetection: ts.ModuleDetectionKind.Force,

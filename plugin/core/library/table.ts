@@ -21,6 +21,7 @@ import { INHERITED_BY_BUFFER, NODE_ROWS } from "./nodeLibrary.ts";
 import { NEW_DATE, PURE_ROWS, rows, type NamedRows } from "./pureRows.ts";
 import { CONTINUATION_ROWS } from "./continuationModels.ts";
 import { RIVEN_ROWS } from "./riven.ts";
+import { TEMPORAL_ROWS } from "./temporalRows.ts";
 import type { Intrinsic, Row } from "./row.ts";
 
 /** Gives each member the primitive of the same name. */
@@ -157,6 +158,7 @@ export const ROWS: ReadonlyMap<string, Row> = new Map([
   ...COLLECTION_ROWS,
   ...EMITTER_ROWS,
   ...INTL_ROWS,
+  ...TEMPORAL_ROWS,
   ...CONTINUATION_ROWS,
   ...NODE_ROWS,
   ...DECORATOR_ROWS,

@@ -59,7 +59,8 @@ function isOfPermittedKind(graph: CallGraph, node: ts.Node): boolean {
   if (ts.isClassDeclaration(node)) return !node.members.some(isStaticState);
   if (!isConstant(node) || !ts.isVariableDeclaration(node)) return false;
   const type = graph.checker.getTypeAtLocation(node);
-  const isOfLibrary = type.getSymbol()?.declarations?.some(isHarmlessLibrary) === true;
+  const isIterator = type.getProperty("next") !== undefined;
+  const isOfLibrary = !isIterator && type.getSymbol()?.declarations?.some(isHarmlessLibrary) === true;
   return isCallable(graph, node) || isOfLibrary || isPlainData(graph.checker, type, new Set());
 }
 

@@ -12,6 +12,7 @@ import { INTL_CLASSES } from "../../../decorators/constants.ts";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { isPeers, isPort, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
+import { builtInNameOf } from "./builtInName.ts";
 import { declaredName, globalType } from "./declarationOf.ts";
 import { isPrivateName } from "./privateNames.ts";
 import { isNodeEmitter } from "./emitters.ts";
@@ -224,6 +225,11 @@ function ofLibraryClass(
   const name = declaredName(symbol.compilerSymbol);
   if (PLAIN_CLASSES.has(name)) return undefined;
   if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
+  if (
+    walk.use === "volatile" &&
+    builtInNameOf(symbol.compilerSymbol.declarations?.[0])?.startsWith("Temporal.") === true
+  )
+    return undefined;
   // A variable declares the constructor of a host object, such as `DOMException`, whose content is not in properties.
   if (
     walk.use === "volatile" &&

@@ -428,6 +428,8 @@ function isUnchanging(value: object): boolean {
   if (value instanceof RegExp) return true; // an activation that changes one fails
   const prototype = Object.getPrototypeOf(value) as { readonly constructor?: { readonly name: string } } | null;
   if (INTL_PROTOTYPES.has(prototype)) return true;
+  const tag: unknown = prototype && Reflect.getOwnPropertyDescriptor(prototype, Symbol.toStringTag)?.value;
+  if (typeof tag === "string" && tag.startsWith("Temporal.")) return true;
   return /^(TextEncoder|TextDecoder|\w*KeyObject)$/.test(prototype?.constructor?.name ?? "");
 }
 

@@ -47,7 +47,7 @@ const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", 
 
 /** These families have productions for only some of their members, or none. The tests of the library compare each with V8. */
 const SAMPLED_ROWS =
-  /^(Date\.|Buffer\.|(Hash|Hmac|Verify|KeyObject)\.|crypto#|util#|assert|console\.|Reflect\.|(new )?@nestjs|NestHttpError\.|class-(validator|transformer)#|riven#inert)/;
+  /^(Date\.|(new )?Temporal\.|Buffer\.|(Hash|Hmac|Verify|KeyObject)\.|crypto#|util#|assert|console\.|Reflect\.|(new )?@nestjs|NestHttpError\.|class-(validator|transformer)#|riven#inert)/;
 
 describe("the grammar", () => {
   const open = openInMemory(Object.fromEntries(programs.map((one) => [fileOf(one), one.source])));

@@ -30,8 +30,9 @@ import {
   type Values,
 } from "./heap.ts";
 import { copyProperties, promiseOf } from "./library.ts";
-import { callBuiltin, callMethod, STICKY } from "./methods.ts";
+import { callBuiltin, callMethod } from "./methods.ts";
 import { DECORATED, GETTER, IMPLICIT, isThisName, Operations, SETTER, SYMBOLS } from "./operations.ts";
+import { allocatePattern, readPosition, setPosition } from "./patterns.ts";
 import { Variables } from "./variables.ts";
 
 const Kind = ts.SyntaxKind;
@@ -188,7 +189,7 @@ export class PointsTo {
     }
     if (ts.isClassLike(node)) return [this.#class(node)];
     if (ts.isRegularExpressionLiteral(node))
-      return [heap.allocate("data", node, { name: /\/\w*[gy]\w*$/.test(node.text) ? STICKY : "RegExp" })];
+      return [allocatePattern(heap, node, node.text.slice(node.text.lastIndexOf("/")))];
     if (ts.isTaggedTemplateExpression(node)) {
       const parts = ts.isTemplateExpression(node.template)
         ? node.template.templateSpans.map((span) => span.expression)
@@ -215,6 +216,7 @@ export class PointsTo {
   #access(node: MemberAccess): Values {
     const { heap } = this;
     const [receivers, name] = [this.#receiver(node), accessedName(node)];
+    if (name === "lastIndex") readPosition(heap, node, node.expression, receivers);
     // No number names a method.
     const mayInherit =
       name === undefined && receivers.some(({ kind, cells }) => kind === "object" && cells.get(PROTOTYPE)?.values.size);
@@ -254,7 +256,10 @@ export class PointsTo {
       this.#assign(target, []);
     } else if (ts.isVariableDeclaration(node)) {
       const caught = ts.isCatchClause(node.parent) ? union(heap.get(heap.thrown), [heap.allocate("data", node)]) : [];
-      this.#bind(node, caught);
+      const values = this.#bind(node, caught);
+      // `using` disposes of a timer or a stream. The method of a class counts as called anyway.
+      const disposed = values.filter(({ kind }) => kind === "builtin" || kind === "data");
+      if (node.parent.flags & ts.NodeFlags.Using) heap.record("write", node, disposed);
     } else if (ts.isReturnStatement(node)) this.#return(this.evaluate(node.expression));
     else if (ts.isThrowStatement(node)) {
       heap.record("throw", node);
@@ -377,7 +382,8 @@ export class PointsTo {
     if (ts.isIdentifier(target)) this.variables.assign(target, values);
     else if (isAccess(target)) {
       const receivers = target.expression.kind === Kind.SuperKeyword ? this.#this(target) : this.#receiver(target);
-      heap.write(receivers, accessedName(target), values, target);
+      const name = accessedName(target);
+      heap.write(name === "lastIndex" ? setPosition(heap, target, receivers) : receivers, name, values, target);
     } else if (ts.isBinaryExpression(target)) this.#assign(target.left, union(values, this.evaluate(target.right)));
     else if (ts.isArrayLiteralExpression(target)) {
       target.elements.forEach((element, index) => {
@@ -401,6 +407,7 @@ export class PointsTo {
 
   #property(values: Values, name: ts.Node): Values {
     if (ts.isComputedPropertyName(name)) this.evaluate(name.expression);
+    if (nameOf(name) === "lastIndex") readPosition(this.heap, name, undefined, values);
     return this.heap.read(values, nameOf(name), name);
   }
 
@@ -437,6 +444,8 @@ export class PointsTo {
             : this.#property(values, element.propertyName ?? element.name),
         );
     } else {
+      // Even `[,]` takes a step of an iterator, and closes it.
+      if (name.elements.every(ts.isOmittedExpression)) heap.iterate(values, name);
       name.elements.forEach((element, index) => {
         if (ts.isOmittedExpression(element)) return;
         const rest = element.dotDotDotToken && [heap.collect(element, "Array", heap.iterate(values, element))];

@@ -1,49 +1,27 @@
-/** The globals and the modules of Node that the proof knows. Whatever is not listed here is foreign code. */
+/**
+ * Applies the globals and the modules of Node to the heap. One that only computes follows its row in the table of built-ins.
+ * One that keeps an argument or runs code later needs a model. All else is foreign code.
+ */
 import { ts } from "ts-morph";
+import { hasTrait, listOwners, onlyComputes, tableName } from "../../../../decorators/builtIns.ts";
 import { TYPED_ARRAYS } from "../../../../decorators/constants.ts";
 import { cached } from "../../../model/lookUp.ts";
 import { isScalar, membersOf } from "../../types/typeKinds.ts";
 import { ELEMENTS, KEYS, PROTOTYPE, union, type AbstractCall, type AbstractObject, type Values } from "./heap.ts";
-import { GETTER, type Operations } from "./operations.ts";
+import { GETTER, LISTENERS, SYMBOLS, type Operations } from "./operations.ts";
+import { advance, constructPattern, isMovingPattern } from "./patterns.ts";
 
 type Model = (heap: Operations, call: AbstractCall, name: string) => Values;
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
 
 /** These only lead to other names. A module's name ends in a colon. */
-const NAMESPACES = new Set(
-  words(`globalThis process performance Object Object.prototype Reflect Promise Array Map util: events: timers:
-    timers/promises: perf_hooks: riven:`),
-);
+const NAMESPACES = new Set([...listOwners(), "timers/promises:.scheduler", "perf_hooks:", "riven:", "@nestjs/common:"]);
 
-/** The other names of the same things. */
-const SYNONYMS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:globalThis|global)\.(?=.)|^(?:buffer|timers|perf_hooks):\.(?=.)|^url:\.(?=URL)|^util:\.(?=Text..coder)/, ""],
-  [/^(process|console):/, "$1"],
-  [/^crypto(?!:)|^crypto:\.webcrypto/, "crypto:"],
-  [/^events:\.EventEmitter$/, "events:"],
-  [/^global$/, "globalThis"],
-];
-
-/** These and their members compute new data from their arguments, which they neither keep nor change. */
-const COMPUTING = new Set([
-  ...words(`Math JSON Number String Boolean BigInt Symbol Date RegExp Intl TextEncoder TextDecoder URL URLSearchParams
-    NaN Infinity isNaN isFinite parseInt parseFloat atob btoa encodeURI decodeURI encodeURIComponent decodeURIComponent
-    structuredClone ArrayBuffer AbortController console performance.now process.hrtime process.platform process.version
-    Array.isArray Object.keys Object.is Object.hasOwn Object.isFrozen Object.getOwnPropertyNames Reflect.has Reflect.ownKeys
-    Object.prototype.hasOwnProperty Object.prototype.toString crypto: path: path/posix: assert: assert/strict: url: zlib:
-    querystring: string_decoder: buffer: util:.format util:.inspect util:.isDeepStrictEqual util:.types`),
-  ...["Buffer", "DataView", ...TYPED_ARRAYS],
-]);
-
-/** The members of those that keep something in the process. */
-const STATEFUL = /^(?:crypto:\.set|console\.(?:count|time|group)|URL\.\w+ObjectURL|RegExp\.(?!escape|prototype))/;
-const ERRORS = /^(?:(?:Aggregate|Eval|Range|Reference|Syntax|Type|URI)?Error|DOMException)(?:$|\.)/;
-const DRAWS = /^(?:Math\.random|crypto:.*(?:[rR]andom|generate|[sS]ign|Encrypt|ECDH|DiffieHellman).*)$/;
-const CLOCKS = /^(?:Date\.now|performance\.now|process\.hrtime.*)$/;
-const FILLS = /^(?:crypto:\.(?:getRandomValues|randomFill(?:Sync)?)|Error\.captureStackTrace)$/;
-const COMPARES = /^(?:Object\.is|assert.*\.(?:equal|notEqual|strictEqual|notStrictEqual))$/;
-const VIEWS = new Set(["Buffer.from", "DataView", ...TYPED_ARRAYS]);
+/** The finer points of some rows: an error holds its cause, and a typed array may be a view of its argument. */
+const ERRORS = /^(?:\w*Error|DOMException)$/;
+const COMPARES = /^(?:Object\.is|assert:\.(?:equal|notEqual|strictEqual|notStrictEqual))$/;
+const VIEWS = new Set(["Buffer.from", "DataView", "Float16Array", ...TYPED_ARRAYS]);
 
 export const RANDOM_UUID = "crypto:.randomUUID";
 
@@ -63,31 +41,56 @@ export function deeply(heap: Operations, values: Values, node: ts.Node): Values 
   return [...found];
 }
 
+/** Records the inputs that the row of a built-in lists. */
+export function recordInputs(heap: Operations, name: string, { node, operands }: AbstractCall): void {
+  if (hasTrait(name, "draws", "mayDraw")) heap.record("draw", node, [], name);
+  // Without `new`, `Date` ignores its arguments.
+  const hasDefault = operands.length === 0 || (name === "Date" && ts.isCallExpression(node));
+  if (hasTrait(name, "clock") || (hasDefault && hasTrait(name, "clockByDefault"))) heap.record("clock", node);
+}
+
+/** Runs the iterators among the arguments of a built-in, as `Uint8Array.from(numbers)` does. */
+export function consumeIterators(heap: Operations, given: Values, node: ts.Node): void {
+  const isIterable = (value: AbstractObject): boolean =>
+    value.kind === "object" && heap.chainOf(value, undefined).some((holder) => heap.load(holder, SYMBOLS).length > 0);
+  heap.iterate(
+    given.filter((value) => value.name === "Iterator" || isIterable(value)),
+    node,
+  );
+}
+
 function compute(heap: Operations, call: AbstractCall, name: string): Values {
   const { node } = call;
   const given = operandsFrom(call, 0);
   const result = heap.allocate("data", node, { name });
-  if (DRAWS.test(name)) heap.record("draw", node, [], name);
-  if (CLOCKS.test(name) || (name === "Date" && call.operands.length === 0)) heap.record("clock", node);
-  if (name.startsWith("console.")) heap.record("sink", node);
+  const fills = hasTrait(name, "changesArgument");
+  recordInputs(heap, name, call);
+  if (hasTrait(name, "logs")) heap.record("sink", node);
+  else consumeIterators(heap, given, node);
   if (COMPARES.test(name)) heap.compare(node, operand(call, 0), operand(call, 1));
-  if (name.startsWith("assert")) heap.record("throw", node);
-  if (FILLS.test(name)) heap.record("write", node, operand(call, 0), name.startsWith("Error") ? "stack" : undefined);
+  if (name.startsWith("assert")) {
+    heap.record("throw", node);
+    advance(heap, node, undefined, given.filter(isMovingPattern));
+  }
+  if (fills) heap.record("write", node, operand(call, 0), name.endsWith("StackTrace") ? "stack" : undefined);
   if (ERRORS.test(name)) heap.store(result, ELEMENTS, heap.elements(given, node));
+  // The option `transfer` empties buffers.
+  if (name === "structuredClone" && call.operands.length > 1)
+    heap.record("write", node, deeply(heap, operand(call, 1), node));
   // A list of names makes `JSON.stringify` read inherited getters too.
   if (name === "JSON.stringify" && operand(call, 1).some(({ kind }) => kind !== "function"))
     for (const object of deeply(heap, given, node))
       for (const holder of heap.chainOf(object, undefined))
         heap.call(heap.load(holder, GETTER), { node, self: [object], operands: [] });
   const callbacks = given.filter(({ kind }) => kind === "function" || kind === "handle" || kind === "foreign");
-  if (callbacks.some(({ kind }) => kind !== "foreign") && !/^(?:console|Error)\./.test(name)) {
+  if (callbacks.some(({ kind }) => kind !== "foreign") && !/^(?:console|\w*Error)\./.test(name)) {
     const spread = union([result], deeply(heap, given, node));
     const inner = { node, self: spread, operands: [], spread };
-    const isLater = name.startsWith("crypto:") || name.startsWith("zlib:");
+    const isLater = hasTrait(name, "async", "draws", "mayDraw") || name === "crypto:.verify";
     heap.store(result, ELEMENTS, isLater ? heap.defer(callbacks, inner) : heap.call(callbacks, inner));
   }
   const isView = VIEWS.has(name) && given.length > 0 && mayBeArrayBuffer(heap.checker, node);
-  return isView || FILLS.test(name) ? union([result], operand(call, 0)) : [result];
+  return isView || fills ? union([result], operand(call, 0)) : [result];
 }
 
 /** A typed array copies its first argument, unless that is an `ArrayBuffer`. */
@@ -190,16 +193,62 @@ const MODELS: { readonly [names: string]: Model } = {
     heap.record("write", call.node, timers);
     return [];
   },
-  "timers/promises:.setTimeout timers/promises:.setImmediate": (heap, call) => {
+  [`timers/promises:.setTimeout timers/promises:.setImmediate timers/promises:.scheduler.wait
+    timers/promises:.scheduler.yield`]: (heap, call) => {
     heap.record("defer", call.node);
     return promiseOf(heap, call.node, operandsFrom(call, 0));
   },
+  "timers/promises:.setInterval": (heap, call) => {
+    heap.record("defer", call.node);
+    return [heap.collect(call.node, "Iterator", operand(call, 1))];
+  },
+  "AbortSignal.timeout AbortSignal.abort AbortSignal.any": (heap, call, name) => {
+    const signal = heap.allocate("data", call.node, { name });
+    if (hasTrait(name, "schedules")) heap.record("defer", call.node);
+    // A signal takes the reason of another.
+    heap.store(
+      signal,
+      ELEMENTS,
+      deeply(heap, operand(call, 0), call.node).filter(({ kind }) => kind !== "data"),
+    );
+    return [signal];
+  },
+  "events:.once": (heap, call) => {
+    const { node } = call;
+    const emitters = operand(call, 0);
+    const received = heap.collect(
+      node,
+      "Array",
+      emitters.filter(({ kind }) => kind === "data"),
+    );
+    const model = (inner: AbstractCall): Values => {
+      heap.store(received, ELEMENTS, operandsFrom(inner, 0));
+      return [];
+    };
+    heap.record("defer", node);
+    heap.record("write", node, emitters, LISTENERS);
+    for (const emitter of emitters) heap.store(emitter, LISTENERS, [heap.allocate("function", node, { model })]);
+    heap.add(heap.thrown, heap.load(received, ELEMENTS));
+    return promiseOf(heap, node, [received]);
+  },
+  RegExp: constructPattern,
+  "Iterator.from Iterator.concat": (heap, call) => {
+    const sources = operandsFrom(call, 0);
+    // An object with only a `next` is an iterator too.
+    const written = sources.filter(({ kind }) => kind === "object");
+    const steps = heap.call(heap.read(written, "next", call.node), { node: call.node, self: written, operands: [] });
+    const items = union(heap.iterate(sources, call.node), heap.read(steps, "value", call.node));
+    return [heap.collect(call.node, "Iterator", items)];
+  },
   "events:": (heap, { node }) => [heap.collect(node, "events:", [])],
   "Array Array.of": (heap, call) => [heap.collect(call.node, "Array", operandsFrom(call, 0))],
-  "Array.from": (heap, call) => {
+  "Array.from Array.fromAsync": (heap, call, name) => {
     const { node, operands } = call;
     const items = heap.iterate(operand(call, 0), node);
-    const mapped = heap.call(operand(call, 1), { node, self: operand(call, 2), operands: [items] });
+    const mapping = { node, self: operand(call, 2), operands: [items] };
+    const mapped = hasTrait(name, "async")
+      ? heap.defer(operand(call, 1), mapping)
+      : heap.call(operand(call, 1), mapping);
     return [heap.collect(node, "Array", operands.length > 1 ? mapped : union(items, mapped))];
   },
   "Object.values": (heap, call) => [heap.collect(call.node, "Array", heap.elements(operand(call, 0), call.node))],
@@ -249,6 +298,10 @@ const MODELS: { readonly [names: string]: Model } = {
     return [result];
   },
   "Promise.resolve": (heap, call) => promiseOf(heap, call.node, operand(call, 0)),
+  "Promise.try": (heap, call) => {
+    const results = heap.call(operand(call, 0), { ...call, self: [], operands: call.operands.slice(1) });
+    return promiseOf(heap, call.node, results);
+  },
   "Promise.reject": (heap, call) => {
     heap.add(heap.thrown, operand(call, 0));
     return promiseOf(heap, call.node, []);
@@ -286,13 +339,21 @@ const MODEL_BY_NAME = new Map(
   Object.entries(MODELS).flatMap(([names, model]) => words(names).map((name) => [name, model] as const)),
 );
 
+/** Lists the built-ins that have a model here. */
+export function listModels(): readonly string[] {
+  return [...MODEL_BY_NAME.keys()];
+}
+
 function modelOf(name: string): Model | undefined {
-  const prefixes = name.split(".").map((_, index, parts) => parts.slice(0, index + 1).join("."));
   // A method that is taken from a prototype may be applied to anything.
   const isBorrowed = /\.prototype\./.test(name) && !name.startsWith("Object.");
-  const computes = (ERRORS.test(name) || prefixes.some((prefix) => COMPUTING.has(prefix))) && !isBorrowed;
-  return MODEL_BY_NAME.get(name) ?? (computes && !STATEFUL.test(name) ? compute : undefined);
+  // The threads of a process agree on the locale and on the settings. Code may write to `process.env`, so that is foreign.
+  const computes =
+    onlyComputes(name, "local", "environment", "changesArgument", "logs", "async", ...INPUTS) && name !== "process.env";
+  return MODEL_BY_NAME.get(name) ?? (computes && !isBorrowed ? compute : undefined);
 }
+
+export const INPUTS = ["clock", "clockByDefault", "draws", "mayDraw"] as const;
 
 /** The number of properties after which a name is cut off, so that a loop cannot lengthen it for ever. */
 const LONGEST_NAME = 5;
@@ -304,7 +365,7 @@ export class Library {
 
   /** Returns what a global, or a module with a colon, or a path in one stands for. A foreign name is recorded as a use. */
   lookUp(written: string, at: ts.Node): Values {
-    const name = SYNONYMS.reduce((text, [pattern, replacement]) => text.replace(pattern, replacement), written);
+    const name = tableName(written);
     const object = cached(this.#objects, name, () => this.#create(name, at));
     if (object.kind === "foreign") this.heap.record("foreign", at, [object], object.name);
     return [object];
@@ -313,8 +374,8 @@ export class Library {
   #create(name: string, node: ts.Node): AbstractObject {
     const base = { node, phase: "load", cells: new Map(), readers: new Set<never>() } as const;
     const model = modelOf(name);
-    const isNest = name === "@nestjs/common:";
-    if (model === undefined && !NAMESPACES.has(name) && !isNest)
+    const isNamespace = NAMESPACES.has(name) && !hasTrait(name, "io") && !name.endsWith(".prototype");
+    if (model === undefined && !isNamespace && name !== "Object.prototype")
       return { ...base, kind: "foreign", name: name.includes(":") ? name.slice(0, name.indexOf(":")) : name };
     const self: AbstractObject = {
       ...base,

@@ -1,26 +1,30 @@
-/** Calls of methods, with the models of those of the built-in classes. A method that is not listed changes its receiver. */
+/** Calls of methods, with the models of those of the built-in classes. A method without a row changes its receiver. */
 import { ts } from "ts-morph";
+import { hasTrait, listedTraits, listOwners, onlyComputes } from "../../../../decorators/builtIns.ts";
+import { cached } from "../../../model/lookUp.ts";
+import { builtInNameOf } from "../../syntax/builtInName.ts";
 import { isOfStandardLibrary } from "../../syntax/isOfStandardLibrary.ts";
-import { unwrapped } from "../../syntax/references.ts";
 import { ELEMENTS, HIDDEN, KEYS, union, type AbstractCall, type AbstractObject, type Values } from "./heap.ts";
 import { isAccess } from "../../desugar/nodes.ts";
-import { compareKeys, deeply, operand, operandsFrom, promiseOf } from "./library.ts";
-import type { Operations } from "./operations.ts";
+import {
+  compareKeys,
+  consumeIterators,
+  deeply,
+  INPUTS,
+  operand,
+  operandsFrom,
+  promiseOf,
+  recordInputs,
+} from "./library.ts";
+import { LISTENERS, SYMBOLS, type Operations } from "./operations.ts";
+import { advance, matchWith } from "./patterns.ts";
 
 const oneOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
-/** These return a primitive or new data, and change nothing. */
-const OBSERVERS = new Set([
-  ...[String, Number, BigInt, Object].flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype)),
-  ...oneOf(`has join some every findIndex findLastIndex forEach isSubsetOf isSupersetOf isDisjointFrom equals compare
-    format formatToParts select segment resolvedOptions encode hasRef listenerCount eventNames export throwIfAborted
-    reduce reduceRight subarray test exec copy encodeInto`),
-]);
-const OBSERVER_PATTERN = /^(?:get(?!OrInsert)[A-Z]|read[A-Z]|to[A-Z])/;
+/** The methods of collections that return an element, and those that return a new collection. */
 const SELECTORS = oneOf("get at find findLast pop shift getOrInsert getOrInsertComputed");
 const COPIERS = oneOf(`slice filter concat toSorted toReversed toSpliced with toArray take drop splice flat map flatMap
   union intersection difference symmetricDifference values keys entries`);
-const CHANGING = oneOf("pop shift splice getOrInsert getOrInsertComputed");
 /** These take no callback, so a function among their arguments is only stored or compared. */
 const STORING =
   oneOf(`push unshift add set fill splice toSpliced with concat getOrInsert has get delete includes indexOf
@@ -32,10 +36,7 @@ const LISTENING = oneOf("on once addListener prependListener prependOnceListener
 const CONTINUING = oneOf("then catch finally");
 /** The methods of strings that return an object or take a callback. A string is no value of the analysis. */
 const OF_STRINGS = oneOf("split match matchAll replace replaceAll");
-const LISTENERS = `${HIDDEN}listeners`;
 
-/** The name of a regular expression that has `lastIndex` as its state. */
-export const STICKY = "RegExp with state";
 /** The cell that marks the instance of the service, whose events go to the application. */
 export const SERVICE = `${HIDDEN}service`;
 
@@ -105,6 +106,43 @@ function callIndirectly(heap: Operations, target: AbstractObject, name: string, 
   return [bound];
 }
 
+const PROTOTYPES = listOwners().filter((owner) => owner.endsWith(".prototype") && owner !== "Iterator.prototype");
+const rowsByCallee = new WeakMap<ts.Node, readonly string[]>();
+
+/**
+ * Lists the rows of the table that may describe a method. Unless the library declares it, those are all rows of its name,
+ * except that of iterators, which the heap tells apart.
+ */
+function rowsOf(checker: ts.TypeChecker, name: string, callee: ts.Node): readonly string[] {
+  return cached(rowsByCallee, callee, () => {
+    const key = ts.isElementAccessExpression(callee) ? callee.argumentExpression : callee;
+    const declarations = name === "" ? [] : (checker.getSymbolAtLocation(key)?.declarations ?? []);
+    const declared = declarations.map(builtInNameOf);
+    if (declared.length > 0 && declared.every((row) => row !== undefined)) return [...new Set(declared)];
+    return PROTOTYPES.filter((owner) => listedTraits(owner, name).length > 0).map((owner) => `${owner}.${name}`);
+  });
+}
+
+/** A stream, for one, has only the verdict of its module. */
+function isDescribed(row: string): boolean {
+  return onlyComputes(row, "keeps", "iterator", "local", "changes", "changesArgument", "async", ...INPUTS);
+}
+
+/** Returns the rows of a call, and says whether it changes its receiver. */
+function verdictOn(
+  checker: ts.TypeChecker,
+  name: string,
+  callee: ts.Node,
+  { operands }: AbstractCall,
+): { readonly rows: readonly string[]; readonly changes: boolean } {
+  const rows = rowsOf(checker, name, callee);
+  // A decoder keeps bytes only with the option `stream`. The heap tells which patterns `exec` moves.
+  const isExempt = (row: string): boolean =>
+    (row === "TextDecoder.prototype.decode" && operands.length < 2) || /^RegExp\.prototype\.(?:test|exec)$/.test(row);
+  const mayChange = (row: string): boolean => !isDescribed(row) || (hasTrait(row, "changes") && !isExempt(row));
+  return { rows, changes: rows.length === 0 || rows.some(mayChange) };
+}
+
 export function callBuiltin(heap: Operations, name: string, callee: ts.Node, call: AbstractCall): Values {
   const { node, self } = call;
   if (name === "emit") return emit(heap, call);
@@ -115,8 +153,15 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
     if (self.some(({ kind }) => kind === "data")) heap.defer(operand(call, 1), { node, self, operands: [self] });
     return self;
   }
+  if (name === SYMBOLS && heap.checker.getTypeAtLocation(node).getProperty("next") !== undefined)
+    return [heap.collect(node, "Iterator", heap.iterate(self, node))];
   const given = operandsFrom(call, 0);
   const data = heap.allocate("data", node, { name: "result" });
+  const { rows, changes } = verdictOn(heap.checker, name, callee, call);
+  const iterators = self.filter((value) => value.name === "Iterator");
+  recordUse(heap, name, rows, callee, call);
+  // `date.with(…)` and `date.add(…)` only share their names with methods of collections.
+  if (!changes && rows.every((row) => hasTrait(row.replace(/\.prototype\..*/, ""), "stateless"))) return [data];
   const elements = union(
     ...self.map((value) => (value.kind === "object" ? heap.load(value, ELEMENTS) : heap.elements([value], node))),
   );
@@ -129,20 +174,12 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
     compareKeys(heap, isAccess(callee) ? callee.expression : node, union(keys, heap.iterate(given, node)));
   const isReducing = name === "reduce" || name === "reduceRight";
   const returned = STORING.has(name) ? [] : callBack(heap, name, call, elements, keys);
-  const iterators = self.filter((value) => value.name === "Iterator");
 
-  const isObserver = OBSERVERS.has(name) || OBSERVER_PATTERN.test(name);
-  const isMatching = name === "test" || name === "exec";
-  const isExtracting = SELECTORS.has(name) || COPIERS.has(name);
-  const isReading = !CHANGING.has(name) && (isObserver || isExtracting);
-  const isStateless = name === "decode" && call.operands.length < 2;
-  if (isReading || isStateless) {
-    const matchers = isMatching ? self.filter((value) => value.name === STICKY || mayBeSticky(value)) : [];
-    const targets = name === "copy" || name === "encodeInto" ? operand(call, name === "copy" ? 0 : 1) : [];
-    const changed = union(iterators, matchers, targets);
-    if (changed.length > 0) heap.record("write", node, changed, ELEMENTS);
-  } else {
-    heap.record("write", node, self, ELEMENTS);
+  // The helpers of an iterator consume it, and store nothing in it.
+  const isReading = !changes || (rows.length > 0 && rows.every(isIteratorHelper));
+  const changed = changes ? self : iterators;
+  if (changed.length > 0) heap.record("write", node, changed, ELEMENTS);
+  if (!isReading) {
     const isKeyed = name === "set" || name.startsWith("getOrInsert");
     const kept = /^(?:delete|sort|off|remove.*)$/.test(name) ? [] : operandsFrom(call, isKeyed ? 1 : 0);
     const stored = name === "getOrInsertComputed" ? returned : kept;
@@ -161,8 +198,9 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
     heap.store(step, "value", union(elements, given));
     return [step];
   }
+  if (name === "matchAll") return [heap.collect(node, "Iterator", [data])];
   if (!COPIERS.has(name)) {
-    if (isReading || isStateless) return [data];
+    if (isReading) return [data];
     return /^(?:push|unshift|delete|clear)$/.test(name) ? [] : union(self, name === "digest" ? [data] : []);
   }
   const contents = (): Values => {
@@ -174,11 +212,31 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
     const isJoining = !/^(?:slice|filter|toSorted|take|drop|splice)$/.test(name);
     return isJoining ? union(elements, given, heap.iterate(given.filter(mayBeList), node)) : elements;
   };
-  const isLazy = /^(?:values|keys|entries)$/.test(name) || (iterators.length > 0 && name !== "toArray");
+  const isLazy = rows.some((row) => hasTrait(row, "iterator")) || (iterators.length > 0 && name !== "toArray");
   const copy = heap.collect(node, isLazy ? "Iterator" : "Array", contents());
   // The `slice` of a Buffer is a view.
   const declaration = name === "slice" ? heap.checker.getSymbolAtLocation(callee)?.declarations?.[0] : undefined;
   return declaration?.getSourceFile().fileName.includes("/@types/node/") === true ? union([copy], self) : [copy];
+}
+
+function isIteratorHelper(row: string): boolean {
+  return /^Iterator\.prototype\.(?!next|return|throw)/.test(row);
+}
+
+/** Records the inputs of a method, and what it does to its arguments and to patterns. */
+function recordUse(heap: Operations, name: string, rows: readonly string[], callee: ts.Node, call: AbstractCall): void {
+  const { node, self } = call;
+  const given = operandsFrom(call, 0);
+  for (const row of rows) recordInputs(heap, row, call);
+  if (!STORING.has(name) && !name.startsWith("reduce")) consumeIterators(heap, given, node);
+  if (rows.includes(`RegExp.prototype.${name}`) && hasTrait(`RegExp.prototype.${name}`, "changes"))
+    advance(heap, node, isAccess(callee) ? callee.expression : undefined, self);
+  const changers = rows.filter((row) => hasTrait(row, "changesArgument"));
+  if (name === "matchAll" || changers.some((row) => row.startsWith("String."))) return matchWith(heap, name, call);
+  // A method without a row, such as `pipe`, may use an argument in any way.
+  const isUnknown = rows.length === 0 || !rows.every(isDescribed);
+  const changed = changers.length > 0 ? given : given.filter((value) => isUnknown && heap.hasHiddenState(value));
+  if (changed.length > 0) heap.record("write", node, changed, ELEMENTS);
 }
 
 /** A Buffer or a typed array has methods of the same names, which look at the content of their argument. */
@@ -190,13 +248,6 @@ function mayBeOfCollection(checker: ts.TypeChecker, callee: ts.Node): boolean {
 
 function mayBeList({ kind }: AbstractObject): boolean {
   return kind === "builtin" || kind === "data";
-}
-
-/** Tests for `new RegExp(source, flags)`, unless the flags are written out and need no `lastIndex`. */
-function mayBeSticky({ name, node }: AbstractObject): boolean {
-  if (name !== "RegExp" || !(ts.isNewExpression(node) || ts.isCallExpression(node))) return false;
-  const flags = node.arguments?.[1] && unwrapped(node.arguments[1]);
-  return flags !== undefined && (!ts.isStringLiteralLike(flags) || /[gy]/.test(flags.text));
 }
 
 /** Calls the callbacks of a method, and returns their results. */

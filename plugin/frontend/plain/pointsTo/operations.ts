@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import { cached } from "../../../model/lookUp.ts";
 import { baseOf, hasModifier, isStatic } from "../../desugar/nodes.ts";
+import { hasHiddenState } from "../../syntax/builtInName.ts";
 import {
   cellOf,
   createFrame,
@@ -9,6 +10,7 @@ import {
   PointsToGraph,
   HIDDEN,
   isBeforeCalls,
+  isReceived,
   KEYS,
   PROTOTYPE,
   REPLY,
@@ -22,6 +24,8 @@ export const SETTER = `${HIDDEN}set `;
 export const SYMBOLS = "@@";
 /** The cell for the methods that the language or the library calls without a call in the source. */
 export const IMPLICIT = `${HIDDEN}implicit`;
+
+export const LISTENERS = `${HIDDEN}listeners`;
 
 /** The cell that is filled if reflection may have given an object an accessor or a method. */
 const REDEFINED = `${HIDDEN}redefined`;
@@ -89,6 +93,9 @@ export class Operations extends PointsToGraph {
     for (const object of objects) {
       this.store(object, name ?? ELEMENTS, values);
       if (object.kind === "foreign") this.escape(values, node);
+      // The library calls a handler such as `signal.onabort`.
+      if (name?.startsWith("on") === true && this.hasHiddenState(object))
+        this.defer(values, { node, self: [object], operands: [[object]] });
       const setters = this.chainOf(object, name).flatMap((holder) => this.load(holder, SETTER + (name ?? "")));
       this.call(setters, { node, self: [object], operands: [values] });
     }
@@ -120,10 +127,22 @@ export class Operations extends PointsToGraph {
     return this.chainOf(object, member).find(({ kind }) => kind === "library")?.name;
   }
 
+  readonly #hiding = new Map<ts.Node, boolean>();
+
+  /** Tests for a result of the library whose class is not listed as data or as stateless, such as a hash or a stream. */
+  hasHiddenState(object: AbstractObject): boolean {
+    const { kind, node } = object;
+    if (kind !== "data" || isReceived(object) || !ts.isCallOrNewExpression(node)) return false;
+    return cached(this.#hiding, node, () => {
+      const type = this.checker.getTypeAtLocation(node);
+      return hasHiddenState(this.checker, this.checker.getAwaitedType(type) ?? type);
+    });
+  }
+
   iterate(objects: Values, node: ts.Node): Values {
     const ofObject = (object: AbstractObject): Values => {
       const builtin = this.builtinClassOf(object);
-      if (builtin === "Iterator") this.record("write", node, [object]);
+      if (builtin === "Iterator" || this.hasHiddenState(object)) this.record("write", node, [object]);
       const elements = object.kind === "object" ? this.load(object, ELEMENTS) : this.elements([object], node);
       const own = builtin === "Map" ? [this.pair(node, this.load(object, KEYS), elements)] : elements;
       if (object.kind !== "object") return own;

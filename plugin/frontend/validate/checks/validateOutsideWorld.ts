@@ -8,9 +8,11 @@ import {
   type PropertyAccessExpression,
   type VariableDeclaration,
 } from "ts-morph";
+import { hasTrait, listedTraits } from "../../../../decorators/builtIns.ts";
 import { INTL_CLASSES } from "../../../../decorators/constants.ts";
 import { ENGLISH } from "../../../core/library/pureRows.ts";
 import { contains, type Span } from "../../../model/span.ts";
+import { builtInNameOf } from "../../syntax/builtInName.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { isNodeEmitter } from "../../syntax/emitters.ts";
 import { externalName, printExternal, type ExternalName } from "../../syntax/externalName.ts";
@@ -181,8 +183,16 @@ function checkDate(node: NewExpression | CallExpression, { report }: Check): voi
   }
 }
 
-const LOCAL_DATE_METHOD =
-  /^(get|set)(FullYear|Month|Date|Day|Hours|Minutes|Seconds|Milliseconds|TimezoneOffset)$|^to(Date|Time)?String$/;
+const isLocalDateMethod = (name: string): boolean => hasTrait(`Date.prototype.${name}`, "local");
+
+/** `Temporal` itself is permitted, so an alias of it may lead to the clock. */
+function checkAliasedClock(callee: Node, { report }: Check): void {
+  const name = builtInNameOf(callee.getSymbol()?.compilerSymbol.declarations?.[0]);
+  if (name?.startsWith("Temporal.Now.") !== true || externalName(callee) !== undefined) return;
+  const restriction = restrictionOn({ module: undefined, path: name.split(".") });
+  if (restriction !== undefined)
+    report(restriction.code, `\`${name}\` ${restriction.because}`, callee, { help: restriction.help ?? "" });
+}
 
 function checkCall(node: CallExpression, check: Check): void {
   checkDate(node, check);
@@ -193,9 +203,10 @@ function checkCall(node: CallExpression, check: Check): void {
   const callee = node.getExpression();
   if (!Node.isPropertyAccessExpression(callee)) return;
   checkDateFormat(node, callee, check);
+  if (listedTraits("Temporal.Now", callee.getName()).length > 0) checkAliasedClock(callee, check);
   const method = callee.getNameNode();
   const name = method.getText();
-  if (name !== "localeCompare" && !name.startsWith("toLocale") && !LOCAL_DATE_METHOD.test(name)) return;
+  if (name !== "localeCompare" && !name.startsWith("toLocale") && !isLocalDateMethod(name)) return;
   const declarations = method.getSymbol()?.getDeclarations() ?? [];
   if (!declarations.some((declaration) => declaration.getSourceFile().isDeclarationFile())) return;
   const message = `\`${name}\` depends on the machine's locale or time zone`;
@@ -217,7 +228,7 @@ function checkCall(node: CallExpression, check: Check): void {
     if (!namesEnglish(node)) check.report("RVN105", message, method, { help: 'pass the locale "en-US".' });
   } else if (name.startsWith("toLocale")) {
     check.report("RVN105", message, method);
-  } else if (LOCAL_DATE_METHOD.test(name) && callee.getExpression().getType().getSymbol()?.getName() === "Date") {
+  } else if (isLocalDateMethod(name) && callee.getExpression().getType().getSymbol()?.getName() === "Date") {
     const universal = name.replace(/^(get|set)(?!Time)/, "$1UTC");
     const span = spanOf(method, check.open.root);
     const details = {

@@ -73,10 +73,32 @@ const FITTING: Readonly<Record<string, readonly string[]>> = {
   "String.prototype.localeCompare": ['"a"', '"en"'],
 };
 
+const ZONED = '"2030-03-01T10:00+01:00[Europe/Paris]"';
+const textOf = (name: string): string => (name.startsWith("Temporal.Duration") ? '"PT5H"' : ZONED);
+
+function fittingTemporal(name: string): readonly string[] {
+  if (name.startsWith("new ")) return name.includes("Instant") ? ["1n"] : fittingFields(name);
+  const fields = name.includes("Duration") ? "{ hours: 1 }" : "{ month: 2, hour: 1 }";
+  const byMethod: readonly (readonly [RegExp, readonly string[]])[] = [
+    [/\.(?:add|subtract)$/, [name.includes("YearMonth") ? '"P1M"' : '"PT24H"']],
+    [/\.(?:round|total)$/, ['"hour"']],
+    [/\.with$/, [fields]],
+    [/\.withCalendar$/, ['"gregory"']],
+    [/\.(?:withTimeZone|toZonedDateTime\w*)$/, ['"UTC"']],
+    [/\.toPlainDate$/, ["{ year: 2030, day: 1 }"]],
+    [/\.compare$/, [textOf(name), textOf(name)]],
+  ];
+  return byMethod.find(([method]) => method.test(name))?.[1] ?? [textOf(name)];
+}
+
+const fittingFields = (name: string): readonly string[] =>
+  name.includes("Zoned") ? ["1n", '"UTC"'] : ["1", "1", ...(name.includes("Month") ? [] : ["1"])];
+
 /** Lists receivers of the kind that the row belongs to. */
 function receiversOf(name: string): readonly string[] {
   const [owner = "", member] = name.split(".prototype.");
   if (member === undefined) return ["undefined"];
+  if (owner.startsWith("Temporal.")) return [`${owner}.from(${textOf(owner)})`];
   return RECEIVERS[owner] ?? [`new ${owner}(0)`, `new ${owner}(["2", "1"])`];
 }
 
@@ -128,7 +150,8 @@ describe("the pure rows", () => {
     const receivers = receiversOf(name);
     const outcomes = new Set<string>();
     // Random arguments seldom fit a narrow test, so every single argument and some fitting pairs come first.
-    const lists = [[], ...VALUES.map((one) => [one]), ["2", "5n"], ["0", "1"], ["0", "5n"], [...(FITTING[name] ?? [])]];
+    const fitting = name.includes("Temporal.") ? fittingTemporal(name) : (FITTING[name] ?? []);
+    const lists = [[], ...VALUES.map((one) => [one]), ["2", "5n"], ["0", "1"], ["0", "5n"], [...fitting]];
     const examples = lists.map((args, i): [string, string[]] => [
       receivers.at(-1 - (i % 2)) ?? receivers[0] ?? "",
       args,

@@ -1,6 +1,7 @@
 /** Starts a service that does not run plain: as a system with one node, whose only client is the application. */
 import { callRecorder } from "../../decorators/callRecorder.ts";
 import type { BuiltServices } from "../embedded/attachBuild.ts";
+import { partsOfArguments } from "../state/constants/argumentParts.ts";
 import { findUseOfApplication, parametersOf, withApplicationPort } from "../system/applicationPort.ts";
 import { MAIN } from "../system/defaultRouting.ts";
 import { Packing } from "../system/packing.ts";
@@ -28,7 +29,8 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
   const isPartitioned = components[MAIN]?.partitioned === true;
   const partitions = isPartitioned ? start.partitions : 1;
   const system = { name, roles: [{ role, ids: [id], configuration }] };
-  const settings = { program, threads, mayExitWhenIdle: true, application };
+  const given = partsOfArguments(args, own?.parameters ?? []);
+  const settings = { program, threads, mayExitWhenIdle: true, application, given };
   const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
   const callOf = callsOf(role, embedded.connect(APPLICATION), Infinity);
   const methods = methodsOf(role, (method) => {

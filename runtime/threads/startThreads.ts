@@ -3,6 +3,7 @@ import { embedSystem } from "../embedded/embed.ts";
 import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "../embedded/embeddedSystem.ts";
 import { standardLog } from "../embedded/logStream.ts";
 import { OnDemand } from "../embedded/onDemand.ts";
+import type { Part } from "../state/constants/part.ts";
 import type { ApplicationPort } from "../system/applicationPort.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import { serverInstances } from "../system/targets.ts";
@@ -25,6 +26,8 @@ export interface ThreadSettings {
   readonly mayExitWhenIdle: boolean;
   /** Present for a service. */
   readonly application?: ApplicationPort;
+  /** The objects in the arguments of a service. */
+  readonly given?: readonly Part[];
 }
 
 /** Implements `start` of `riven/runtime` with the option `threads`. */
@@ -49,13 +52,13 @@ export function embedOnThreads(options: StartOptions, settings: ThreadSettings):
 async function openThreads(options: ServersOptions, settings: ThreadSettings): Promise<Servers> {
   const { deployment, membership, data, log } = options;
   const { version, constants, frozenRoles } = deployment;
-  const { program, threads, mayExitWhenIdle, application } = settings;
+  const { program, threads, mayExitWhenIdle, application, given = [] } = settings;
   const system = systemDataOf(deployment, membership);
   const count = Math.min(threads, serverInstances(deployment).length);
   const causes = callsApplication(deployment) ? new (await CAUSES.load()).CauseTable() : undefined;
   const start = { program, count, threads, log, system, data, version, constants, frozenRoles, causes: causes?.memory };
   const servers = await startWorkers(
-    start,
+    { ...start, given },
     (workers, backlogs) => new ThreadServers(options, workers, backlogs, causes, application),
   );
   void servers.workers.failed.then(options.onFailure);

@@ -7,6 +7,7 @@ import { ChangeWatch } from "../state/constants/changeWatch.ts";
 import { findCallersCopy } from "../state/constants/constantParts.ts";
 import { digestsOfConstant, findDifference, type StartingValue } from "../state/constants/digests.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import type { Part } from "../state/constants/part.ts";
 import { partsOfRole } from "../state/constants/roleParts.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { Backlogs } from "./backlogs.ts";
@@ -20,6 +21,8 @@ export interface WorkersStart
     Omit<WorkersOptions, "backlogs" | "data" | "watch">,
     Pick<Deployment, "version" | "constants" | "frozenRoles"> {
   readonly data: DataDirectory | undefined;
+  /** The application's objects in the arguments of the constructors. */
+  readonly given: readonly Part[];
 }
 
 /** @throws Error when the number is invalid, or this is one of Riven's own workers. */
@@ -37,13 +40,17 @@ export function countThreads(threads: number | true = true): number {
 
 /** @param connect Creates the main thread's end of the links, before any worker sends. */
 export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
-  { version, constants, frozenRoles, data, ...options }: WorkersStart,
+  { version, constants, frozenRoles, data, given, ...options }: WorkersStart,
   connect: (workers: Workers, backlogs: Backlogs) => End,
 ): Promise<End> {
   // The workers load the modules anew, so they would miss `LIMITS.perUser = 5` here, or a replaced method.
   const copies = constants.map((constant) => ({ constant, ...findCallersCopy(constant) }));
   const ownValues = copies.flatMap(({ constant, value }) => digestsOfConstant(constant, value));
-  const watch = new ChangeWatch([...frozenRoles.flatMap(partsOfRole), ...copies.flatMap((copy) => copy.parts)]);
+  const watch = new ChangeWatch([
+    ...frozenRoles.flatMap(partsOfRole),
+    ...given,
+    ...copies.flatMap((copy) => copy.parts),
+  ]);
   const backlogs = new Backlogs(options.count + 1);
   const workers = new Workers({ ...options, watch, data: data?.path, backlogs: backlogs.memory });
   let end: End | undefined;

@@ -10,7 +10,10 @@ import { callOf, isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
+import { cachesOf } from "./caches/caches.ts";
+import { isFresh, isInMiss, type Memo } from "./caches/memos.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { encloses } from "./keys/uses.ts";
 import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
 import { cellOf, ELEMENTS, reachableFrom, type SideEffect } from "./pointsTo/heap.ts";
 import { exportOf, type TopLevels, type Variable } from "./topLevel.ts";
@@ -37,12 +40,29 @@ export function listSearched(facts: ServiceFacts, { compared }: TopLevels): read
     mentionsOutside(variable, facts)
       .filter((mention) => ts.findAncestor(mention, ts.isFunctionLike) !== undefined)
       .some(exportOf(variable.declaration, checker) ? isAssigned : mayChange);
-  return importersOfVariables(compared.filter(isUnwatched), facts);
+  const declarations = [...compared.filter(isUnwatched), ...exposedMemos(facts).map(({ holder }) => holder)];
+  return importersOfVariables(declarations, facts);
 }
 
 const MUTATING = new Set([...MUTATORS.values()].flat());
 
-function importersOfVariables(variables: readonly Variable[], { service }: ServiceFacts): readonly string[] {
+/** The application has its own copy of a module's memo, and could change a value in it. */
+function exposedMemos(facts: ServiceFacts): readonly Memo[] {
+  return cachesOf(facts).memos.filter(
+    ({ values, holder: { declaration } }) =>
+      values.size > 0 &&
+      (isStatic(declaration) || !facts.service.classes.some((owner) => encloses(owner, declaration))),
+  );
+}
+
+function placeOf({ node }: { readonly node: ts.Node }): string {
+  return `${node.getSourceFile().fileName} ${String(node.pos)} ${String(node.end)}`;
+}
+
+function importersOfVariables(
+  variables: readonly Pick<Variable, "declaration">[],
+  { service }: ServiceFacts,
+): readonly string[] {
   if (variables.length === 0) return [];
   const loaded = new Set(service.modules.map(({ fileName }) => fileName));
   const paths = variables.map(({ declaration }) => declaration.getSourceFile().fileName);
@@ -52,7 +72,8 @@ function importersOfVariables(variables: readonly Variable[], { service }: Servi
 export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLevels): readonly ApplicationWrite[] {
   const { open, modules, role } = facts.service;
   const exposed = compared.filter((variable) => isExposed(variable, facts));
-  const importers = importersOfVariables(exposed, facts);
+  const memos = exposedMemos(facts);
+  const importers = importersOfVariables([...exposed, ...memos.map(({ holder }) => holder)], facts);
   if (importers.length === 0) return [];
   const loaded = new Set(modules.map(({ fileName }) => fileName));
 
@@ -71,7 +92,33 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
   pointsTo.solve();
   const effects = [...heap.effects.values()].flat().filter(({ phase }) => phase === "outside");
 
-  return exposed.flatMap(({ declaration, name }): readonly ApplicationWrite[] => {
+  const report = (name: string, { node }: SideEffect): Diagnostic =>
+    createDiagnostic(
+      "RVN108",
+      `the application changes \`${name}\`, which \`${role.name}\` reads`,
+      spanOf(node, open.root),
+      {
+        label: "this changes only the application's copy",
+        scenario: ["each thread loads the module by itself, and keeps the first value."],
+        help: "pass the value to the service, in `args` or in a call. Or change it only while a module that the service imports is loading.",
+      },
+    );
+
+  const ofMemos = memos.flatMap(({ holder, site, values }): readonly ApplicationWrite[] => {
+    const places = new Set([...values].map(placeOf));
+    const building = facts
+      .effects("write", "call")
+      .filter(({ node }) => isInMiss(site, node) || isFresh(facts, node, site));
+    const known = new Set(building.map(placeOf));
+    const write = effects.find(
+      (effect) =>
+        effect.kind === "write" &&
+        !known.has(placeOf(effect)) &&
+        [...effect.objects].some((object) => places.has(placeOf(object))),
+    );
+    return write === undefined ? [] : [{ diagnostic: report(holder.name, write), isCertain: false }];
+  });
+  const ofConstants = exposed.flatMap(({ declaration, name }): readonly ApplicationWrite[] => {
     const file = program.getSourceFile(declaration.getSourceFile().fileName);
     const twin =
       file &&
@@ -89,19 +136,9 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
       (write) => scopes.isPathFrom(write.node, twin) && (write.kind === "assign" || isSeen(write, facts)),
     );
     const write = certain ?? writes[0];
-    if (write === undefined) return [];
-    const diagnostic = createDiagnostic(
-      "RVN108",
-      `the application changes \`${name}\`, which \`${role.name}\` reads`,
-      spanOf(write.node, open.root),
-      {
-        label: "this changes only the application's copy",
-        scenario: ["each thread loads the module by itself, and keeps the first value."],
-        help: "pass the value to the service, in `args` or in a call. Or change it only while a module that the service imports is loading.",
-      },
-    );
-    return [{ diagnostic, isCertain: certain !== undefined }];
+    return write === undefined ? [] : [{ diagnostic: report(name, write), isCertain: certain !== undefined }];
   });
+  return [...ofConstants, ...ofMemos];
 }
 
 /** Tests whether an export could lead to a write, because opening the application takes time. */
@@ -123,8 +160,6 @@ function mentionsOutside({ declaration, name }: Variable, { service }: ServiceFa
 
 /** Tests whether a call uses what a write changes. The objects belong to two analyses, and so are matched by their places. */
 function isSeen({ name, objects }: SideEffect, facts: ServiceFacts): boolean {
-  const placeOf = ({ node }: { readonly node: ts.Node }): string =>
-    `${node.getSourceFile().fileName} ${String(node.pos)} ${String(node.end)}`;
   const places = new Set([...objects].map(placeOf));
   const readsOther = (node: ts.Node): boolean => {
     const read = isAccess(node.parent) && node.parent.expression === node ? accessedName(node.parent) : undefined;

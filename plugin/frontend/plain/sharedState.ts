@@ -1,13 +1,20 @@
 /** Checks that no call changes what all keys share: the other fields, and the modules. */
 import { ts } from "ts-morph";
+import type { PlainService } from "../../../decorators/plainService.ts";
 import type { Code } from "../../diagnostics/catalog.ts";
 import { cached } from "../../model/lookUp.ts";
 import { isPlainData } from "../ahead/topLevelValues.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { describeSharing, findSharing, type SharedDefault } from "../sharedDefaults.ts";
+import { isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
+import { nodesIn } from "../syntax/walk.ts";
+import { isCallableType } from "../types/typeKinds.ts";
+import { cachesOf } from "./caches/caches.ts";
+import { describeCache } from "./caches/describeCache.ts";
+import { usesOf } from "./caches/holders.ts";
 import type { ServiceFacts } from "./facts.ts";
-import { reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
+import { reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
 import { ownerOf } from "./pointsTo/variables.ts";
 import type { Refusals } from "./refusals.ts";
 import { isInstance, nameOfVariable, type TopLevels, type Variable } from "./topLevel.ts";
@@ -25,16 +32,19 @@ export function changedFields(facts: ServiceFacts): ReadonlyMap<string, ts.Node>
   );
   const keyed = new Set([...facts.keyed.values()].map(({ value }) => value));
   const holderOf = (object: AbstractObject): string | undefined => held.find(([, objects]) => objects.has(object))?.[0];
-  for (const { node, name = "this", objects } of facts.effects("write", "call", "pure", "outside"))
-    for (const object of objects) {
+  const caches = cachesOf(facts);
+  for (const effect of facts.effects("write", "call", "pure", "outside"))
+    for (const object of effect.objects) {
+      const { node, name = "this" } = effect;
       const isShared = object.phase === "construct" || (object.phase === "pure" && holderOf(object) !== undefined);
-      if (!isShared || keyed.has(object.node)) continue;
+      if (!isShared || keyed.has(object.node) || caches.isHidden(effect, object)) continue;
       if (!facts.isService(object)) add(holderOf(object) ?? "constructor", node);
       // The search for uses reports what happens to a keyed field, and to the base class.
       else if (!facts.keyed.has(name) && isAccess(node)) add(name, node);
     }
   for (const { node, name, variable } of facts.effects("assign", "call", "pure", "outside"))
-    if (name === "construct" && variable !== undefined) add(nameOfVariable(variable), node);
+    if (name === "construct" && variable !== undefined && !caches.holders.has(variable))
+      add(nameOfVariable(variable), node);
   // The code that settles a promise of the constructor runs on each thread, and counts as a call.
   for (const [name, objects] of held)
     for (const object of objects)
@@ -64,6 +74,7 @@ export function reportChangedFields(
       help: cancels(node)
         ? "remove this call. `stop` cancels the intervals of a service."
         : "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
+      ...(declaration && describeCache(facts, declaration, node)),
     });
   }
 }
@@ -89,6 +100,19 @@ export interface Unread {
   readonly node: ts.Node;
 }
 
+/**
+ * Tests for a closure's variable that needs no comparison, as `compute` and `limit` in `memoize(compute, limit)`. It is
+ * never assigned and holds a primitive or code, and either loading has no input or only one function can be there.
+ */
+function isEqualEverywhere(facts: ServiceFacts, { name, variable, objects }: SideEffect): boolean {
+  if (name !== "load" || variable === undefined || usesOf(facts, variable).some(isAssigned)) return false;
+  if ([...objects].some((object) => object.kind !== "function" || object.name === "bound")) return false;
+  const isOnlyCode = objects.size === 1 && isCallableType(facts.service.open.checker.getTypeAtLocation(variable));
+  return (
+    isOnlyCode || (["draw", "clock", "foreign"] as const).every((kind) => facts.effects(kind, "load").length === 0)
+  );
+}
+
 /** Reports the changes of modules, and returns the closures and instances whose state is not followed. */
 export function checkModules(
   facts: ServiceFacts,
@@ -96,6 +120,7 @@ export function checkModules(
   refusals: Refusals,
 ): readonly Unread[] {
   const { root } = facts.service.open;
+  const caches = cachesOf(facts);
   const report = (name: string, node: ts.Node, declaration: ts.Node | undefined, isByCall: boolean): void =>
     refusals.report(declaration ?? name, "RVN108", `\`${name}\` may change after its module has loaded`, node, {
       label: "each thread has its own copy of a module",
@@ -108,12 +133,14 @@ export function checkModules(
           ]
         : [],
       help: isByCall
-        ? "keep this state in the entry of each key, or change a copy."
+        ? "keep this state in the entry of each key, or change a copy. If it only caches the results of a function, wrap that function in `pure`."
         : "pass the value to the service, as an argument.",
+      ...(declaration && describeCache(facts, declaration, node)),
     });
   const captures = facts
     .effects("capture", "call", "construct")
-    .filter(({ name }) => name === "load" || name === "outside");
+    .filter(({ name }) => name === "load" || name === "outside")
+    .filter((capture) => !caches.isHidden(capture) && !isEqualEverywhere(facts, capture));
   const instances = [...opaque].flatMap(({ objects }) =>
     [...objects].filter((value) => isInstance(value) || value.kind === "foreign"),
   );
@@ -140,22 +167,37 @@ export function checkModules(
   const isFrozen = ({ kind, name }: AbstractObject, holder: Variable): boolean =>
     (kind === "object" || name === "Array") && frozen.includes(holder);
   const isExplained = new Map<Variable, boolean>();
-  for (const phase of ["call", "construct", "outside"] as const) {
+  // The author's word covers what only `pure` functions use.
+  const isOnlyInPure = ({ mentions }: Variable): boolean =>
+    mentions.length > 0 && mentions.every(({ phase }) => phase === "pure");
+  const outsidePure = variables.filter((variable) => !isOnlyInPure(variable));
+  for (const phase of ["call", "construct", "outside", "pure"] as const) {
     const isByCall = phase !== "outside";
-    for (const { node, name, variable = node } of facts.effects("assign", phase)) {
-      const isNamed = variables.some(({ declaration }) => declaration === variable);
-      const isCaptured = captures.some((capture) => capture.variable === variable);
-      const matters = isByCall || isNamed || isCaptured;
-      if ((name !== "load" && name !== "outside") || !matters) continue;
+    const named = phase === "pure" ? outsidePure : variables;
+    for (const effect of facts.effects("assign", phase)) {
+      const { node, name, variable = node } = effect;
+      const isNamed = named.some(({ declaration }) => declaration === variable);
+      const isCaptured = facts.effects("capture", "call", "construct").some((capture) => capture.variable === variable);
+      const isByMethod = isByCall && phase !== "pure";
+      const matters = isByMethod || isNamed || isCaptured;
+      const isOfModule = name === "load" || name === "outside";
+      if (!isOfModule || !matters || caches.isHidden(effect)) continue;
       if (ts.isSourceFile(ownerOf(variable))) report(nameOfVariable(variable), node, variable, isByCall);
       else unread.push({ what: `the module's closure over \`${nameOfVariable(variable)}\``, node });
     }
-    for (const { node, objects } of facts.effects("write", phase))
-      for (const object of objects) {
-        if ([phase, "call", "construct"].includes(object.phase) || hidden.has(object)) continue;
-        const holder = variables.find((variable) => variable.objects.has(object));
+    for (const effect of facts.effects("write", phase))
+      for (const object of effect.objects) {
+        const { node } = effect;
+        if (
+          [phase, "call", "construct"].includes(object.phase) ||
+          hidden.has(object) ||
+          caches.isHidden(effect, object)
+        )
+          continue;
+        const holder = named.find((variable) => variable.objects.has(object));
         if (holder === undefined) {
-          if (isByCall && object.phase !== "pure") report(object.name ?? "an object", node, undefined, true);
+          if (isByCall && ![phase, object.phase].includes("pure"))
+            report(object.name ?? "an object", node, undefined, true);
         } else if (
           isByCall &&
           isFrozen(object, holder) &&
@@ -167,4 +209,21 @@ export function checkModules(
       }
   }
   return unread;
+}
+
+/** Refuses a method that would look for the entries of a weak collection in copies of their keys. */
+export function checkWeakTables(facts: ServiceFacts, methods: PlainService["methods"], refusals: Refusals): void {
+  const tables = cachesOf(facts).weakTables;
+  for (const [name, code] of tables.size === 0 ? [] : facts.service.methods) {
+    if (["key", "any", "each", "concatenate"].includes(methods[name]?.route.kind ?? "")) continue;
+    const use = facts
+      .codeRunBy(code)
+      .flatMap((run) => nodesIn(run))
+      .find((node) => facts.valuesOf(node).some((object) => tables.has(object)));
+    if (use !== undefined)
+      refusals.report(code, "RVN108", `\`${name}\` spans keys, and uses a weak collection`, use, {
+        label: "this has no entry for the copy of an object",
+        help: "keep this data in a property of the object.",
+      });
+  }
 }

@@ -7,9 +7,10 @@ import type { ModuleExport } from "../../model/plainVerdict.ts";
 import { isPlainData } from "../ahead/topLevelValues.ts";
 import { baseOf, isStatic } from "../desugar/nodes.ts";
 import { valueExports } from "../syntax/declarationOf.ts";
-import { callOf, unwrapped } from "../syntax/references.ts";
+import { callOf, isAssigned, unwrapped } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { cachesOf } from "./caches/caches.ts";
 import { passesState } from "./copiedState.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
@@ -30,7 +31,8 @@ export interface Variable {
 /** The results of the library that the threads can neither compare nor need to. */
 const STATELESS = /^(?:pure$|port$|Logger$|TextEncoder|TextDecoder|Intl\.|Symbol)/;
 /** Those that may hide a secret or a position. */
-const HIDING = /^(?:crypto:|zlib:|string_decoder:|URL|AbortController|Iterator|Promise|Timeout|events:)/;
+const HIDING =
+  /^(?:crypto:(?!\.create(?:Secret|Public|Private)Key$)|zlib:|string_decoder:|AbortController|Iterator|Promise|Timeout|events:)/;
 
 export function nameOfVariable(declaration: ts.Node): string {
   return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText() ?? "default";
@@ -105,6 +107,8 @@ export class TopLevels {
     for (const declaration of mentions.keys())
       for (const value of facts.topLevelValues(declaration).filter(({ kind }) => kind === "function"))
         for (const base of facts.classesOf(value)) if (ts.isSourceFile(base.parent)) cached(mentions, base, () => []);
+    // The entries of a weak collection belong to their keys.
+    const isShared = (object: AbstractObject): boolean => !cachesOf(facts).weakTables.has(object);
     this.variables = [...mentions].map(([declaration, effects]) => {
       const values = facts.topLevelValues(declaration);
       return {
@@ -112,7 +116,7 @@ export class TopLevels {
         name: nameOfVariable(declaration),
         mentions: effects,
         values,
-        objects: reachableFrom(values),
+        objects: reachableFrom(values.filter(isShared), isShared),
       };
     });
     for (const variable of this.variables) this.#classify(variable);
@@ -122,12 +126,17 @@ export class TopLevels {
     const { facts } = this;
     const { checker } = facts.service.open;
     const { declaration, mentions, values, objects } = variable;
-    const holders = this.#holdersIn(variable);
+    const caches = cachesOf(facts);
+    const holders = this.#holdersIn(variable).filter((holder) => !caches.holders.has(holder));
     const base = ts.isClassDeclaration(declaration) ? baseOf(declaration) : undefined;
     if (base !== undefined && this.#drawsIn(base).length > 0) this.opaque.add(variable);
     if (holders.length === 0) return;
+    const isChanged = (effect: SideEffect): boolean =>
+      [...effect.objects].some(
+        (object) => objects.has(object) && !caches.isHidden(effect, object) && !caches.holds(object),
+      );
     const isWritten = (phase: "call" | "pure"): boolean =>
-      facts.effects("write", phase).some((effect) => [...effect.objects].some((object) => objects.has(object))) ||
+      facts.effects("write", phase).some(isChanged) ||
       facts.effects("assign", phase).some((effect) => effect.variable === declaration);
     const isData = (): boolean =>
       holders.every((holder) => isPlainData(checker, checker.getTypeAtLocation(holder), new Set()));
@@ -232,11 +241,38 @@ export class TopLevels {
     if (draw !== undefined)
       this.refusals.report(declaration, "RVN102", `\`${name}\` would have another value on each thread`, draw.node, {
         label: "each thread loads this module by itself",
-        help: "compute the value in the application, and pass it in `args`.",
+        help: "keep the value in a field of the service. Or compute it in the application, and pass it in `args`.",
       });
     const located = this.#locate(variable);
     this.compared.push(variable);
-    if (located !== undefined) this.constants.push(located);
+    const except = this.#cachesIn(variable).map((field) => [field]);
+    if (located !== undefined) this.constants.push({ ...located, ...(except.length > 0 && { except }) });
+  }
+
+  /** Lists the fields of a constant that hold a cache, which the threads must neither freeze nor compare. */
+  #cachesIn({ name, values, objects }: Variable): readonly string[] {
+    return [...cachesOf(this.facts).holders.values()].flatMap((holder) => {
+      const { declaration } = holder;
+      if (!ts.isPropertyDeclaration(declaration)) return [];
+      const hasField = (object: AbstractObject): boolean =>
+        isStatic(declaration)
+          ? object.node === declaration.parent && object.kind === "function"
+          : this.facts.classesOf(object).includes(declaration.parent);
+      const owners = [...objects].filter(hasField);
+      if (owners.length === 0) return [];
+      if (!holder.uses.some(isAssigned) && owners.every((owner) => values.includes(owner))) return holder.name;
+      this.refusals.report(
+        declaration,
+        "RVN108",
+        `\`${holder.name}\` changes inside the constant \`${name}\``,
+        declaration.name,
+        {
+          label: "each thread keeps its constants from changing",
+          help: `declare \`${holder.name}\` as a variable at the top of the module.`,
+        },
+      );
+      return [];
+    });
   }
 
   #addSink(variable: Variable): void {

@@ -45,9 +45,10 @@ function presentParts(constant: ModuleConstant, value: unknown): readonly Part[]
   );
 }
 
-/** The use of a regular expression sets its `lastIndex`. */
-function isComparable(object: object): boolean {
-  return !ArrayBuffer.isView(object) && !types.isRegExp(object) && !types.isKeyObject(object);
+/** The use of a regular expression sets its `lastIndex`, and that of a decoder its flags. */
+export function isComparable(object: object): boolean {
+  if (ArrayBuffer.isView(object) || object instanceof TextDecoder) return false;
+  return !types.isRegExp(object) && !types.isKeyObject(object);
 }
 
 /** A class inside a constant has an entry of its own. */

@@ -8,6 +8,7 @@
 import { createHash, KeyObject } from "node:crypto";
 import { isDate } from "../../wire/codec/dates.ts";
 import { kindOf } from "../../wire/codec/plainData.ts";
+import { printLibraryValue } from "./libraryValues.ts";
 import { findConstant, hasIdentity, mayChange, nameIn, type ModuleConstant } from "./moduleConstant.ts";
 
 /** A digest of an argument, a constant, a field or a part. It may reveal a weak secret, so only siblings get it. */
@@ -104,6 +105,8 @@ export function partsOf(object: object): readonly (readonly [string, unknown])[]
   if (object instanceof Set) return [...(object as Set<unknown>)].map((member) => ["value", member]);
   if (object instanceof Map)
     return [...(object as Map<unknown, unknown>)].flatMap(([key, value]) => Object.entries({ key, value }));
+  const text = printLibraryValue(object);
+  if (text !== undefined) return [["text", text]];
   return Object.keys(object).map((key) => [key, Object.getOwnPropertyDescriptor(object, key)?.value]);
 }
 

@@ -10,6 +10,8 @@ export interface Part {
   readonly object: object;
   /** True for a class whose static fields may change. */
   readonly onlyMethods: boolean;
+  /** It lies in an argument of a constructor, which may have another content at the next start. */
+  readonly isArgument?: true;
   /** For example `LIMITS.plans.free of quota/protocol.ts`, for the path `["free"]` within `LIMITS.plans`. */
   readonly nameOf: (path: readonly string[]) => string;
 }

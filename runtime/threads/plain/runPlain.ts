@@ -1,4 +1,5 @@
 /** The code of a worker thread of a plain service. The program that plugin/link/entries.ts writes calls it. */
+import { once } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
 import { ALL_INITIAL_TIMERS } from "../../../decorators/conventions.ts";
@@ -18,6 +19,7 @@ import { chargeOf, FrameLinks } from "../frameLinks.ts";
 import { finishing, WorkerControl, type WorkerActions } from "../workerControl.ts";
 import type { PlainData } from "../workerProtocol.ts";
 import { CallRunner, METHOD_SCOPE } from "./callRunner.ts";
+import { withInputs } from "./constructorInputs.ts";
 import { describePlain, type PlainDescription } from "./describePlain.ts";
 import { CALL, EntryWriter, readEntries, type Entry } from "./entries.ts";
 import { EntryQueue } from "./entryQueue.ts";
@@ -43,13 +45,21 @@ export async function runPlain(service: PlainService): Promise<void> {
   const description = describePlain(service);
   const { name, role, version, constants } = description;
   await control.inspect();
-  const thread = assemble(control, description);
+  const [first] = control.setup.ports;
+  const [recorded] =
+    service.sharesInputs === true && first !== undefined ? ((await once(first, "message")) as unknown[][]) : [];
+  const thread = assemble(control, description, recorded);
   thread.queue.open(thread.runner, openLookahead(thread));
   if (service.isWhole === true) control.warnOfIdlePredictors(name, role);
   control.serve({ version, values: digestsOfConstants(constants), builtIns: describeBuiltIns() }, actionsOf(thread));
 }
 
-function assemble(control: WorkerControl<PlainData>, description: PlainDescription): Thread {
+/** @param recorded The inputs of the first thread's constructor. */
+function assemble(
+  control: WorkerControl<PlainData>,
+  description: PlainDescription,
+  recorded: readonly unknown[] | undefined,
+): Thread {
   const { setup, noteMethod } = control;
   const { system, thread, ports } = setup;
   const { name, methods, constants, packing, roleSchema: schema, callsBack } = description;
@@ -81,7 +91,7 @@ function assemble(control: WorkerControl<PlainData>, description: PlainDescripti
   const link = { schema, packing, instance: thread, instances: partitions, send: end.send, report };
   const callbacks = new Callbacks({ ...link, isBusy: () => false });
   const watch = guardCode({ constants, frozenRoles: [] });
-  const instance = construct(control, native, {
+  const instance = construct(control, native, recorded, {
     description,
     configuration: system.configuration,
     partition: thread,
@@ -95,15 +105,20 @@ function assemble(control: WorkerControl<PlainData>, description: PlainDescripti
 }
 
 function construct(
-  { noteMethod }: WorkerControl<PlainData>,
+  { noteMethod, setup }: WorkerControl<PlainData>,
   native: NativeWork,
+  recorded: readonly unknown[] | undefined,
   options: InstanceOptions,
 ): PlainInstance {
   protectBuiltIns();
   noteMethod(ALL_INITIAL_TIMERS);
   ambient.scope = METHOD_SCOPE;
   try {
-    return native.run(undefined, (given) => new PlainInstance(given), options);
+    const create = (): PlainInstance => native.run(undefined, (given) => new PlainInstance(given), options);
+    if (options.description.service.sharesInputs !== true) return create();
+    const { instance, inputs } = withInputs(recorded, create);
+    if (setup.thread === 0) for (const port of setup.ports.slice(1, -1)) port?.postMessage(inputs);
+    return instance;
   } finally {
     ambient.scope = globalThis;
     noteMethod(undefined);

@@ -2,6 +2,7 @@
 import type { KeyTerm, PlainService } from "../../../decorators/plainService.ts";
 import type { Lifetime } from "../../client/serviceHandle.ts";
 import type { DataDirectory } from "../../parts/durable/durability/dataDirectory.ts";
+import { partsOfArguments } from "../../state/constants/argumentParts.ts";
 import { requireFactories, SharedPorts } from "../../system/sharedPorts.ts";
 import { findEmptyContext, inEmptyContext } from "../../wire/asyncContext.ts";
 import type { Log } from "../../wire/log.ts";
@@ -33,7 +34,8 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
   const constants = description.constants.filter(({ beside }) => beside === undefined);
   await findEmptyContext();
   const data = await holdDirectory(start, description);
-  const settings = { program, count, threads, log, system, data, version, constants, frozenRoles: [{ role }] };
+  const given = partsOfArguments(start.args ?? [], service.parameters, service.unusedArguments);
+  const settings = { program, count, threads, log, system, data, version, constants, given, frozenRoles: [{ role }] };
   let end: ApplicationEnd;
   try {
     // The listeners of the threads would keep the context of the request that has started them.

@@ -41,3 +41,20 @@ it("lets static fields change, and still notices a method", () => {
   Heir.next = () => 0;
   expect(heir.look()?.message).toMatch(/^TABLE.next has changed/);
 });
+
+describe("large data", () => {
+  const keys = Array.from({ length: 1000 }, (_, key) => key);
+
+  it.each<readonly [string, object, (object: never) => unknown]>([
+    ["an element", [...keys], (list: number[]) => (list[500] = -0)],
+    ["a member", new Set(keys), (set: Set<number>) => set.delete(999) && set.add(-1)],
+    ["a value", new Map(keys.entries()), (map: Map<number, number>) => map.set(500, 0)],
+    ["a new property", Object.fromEntries(keys.entries()), (record: { eve?: number }) => (record.eve = 1)],
+    ["a byte", Uint8Array.from(keys), (bytes: Uint8Array) => bytes.fill(0, 999)],
+    ["the path of a URL", new URL("https://example.com"), (url: URL) => (url.pathname = "/a")],
+  ])("shows a change of %s at the next look", (_, object, change) => {
+    const watched = watch(object);
+    change(object as never);
+    expect(watched.look()?.message).toMatch(/^TABLE\S* has changed since the start/);
+  });
+});

@@ -16,6 +16,10 @@ export interface PlainService<Value = unknown> {
   readonly drawsKeys?: true;
   /** Those of the constructor. */
   readonly parameters: readonly PlainParameter[];
+  /** The positions of the arguments of which no object outlives the constructor. The others must not change. */
+  readonly unusedArguments?: readonly number[];
+  /** The constructor reads the clock or draws, so the first thread passes its values to the others. */
+  readonly sharesInputs?: true;
   readonly methods: { readonly [name: string]: PlainMethod };
   readonly state?: CopiedState;
   readonly definitions: Definitions;
@@ -100,6 +104,8 @@ export interface TopLevel<Value> {
   readonly value?: Value;
   /** Otherwise a function, a class or an object that the module declares and exports. */
   readonly beside?: Value;
+  /** The paths of the caches in it, which each thread fills by itself. */
+  readonly except?: readonly (readonly string[])[];
 }
 
 export interface PlainSink<Value> extends TopLevel<Value> {

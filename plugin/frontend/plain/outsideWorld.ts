@@ -154,9 +154,4 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
       label: "every thread constructs an instance",
       help: "make the call in a method, or in the application.",
     });
-  for (const { node } of [...facts.effects("draw", "construct"), ...facts.effects("clock", "construct")])
-    refusals.report(node, "RVN102", "the constructor would get another value on each thread", node, {
-      label: "every thread constructs an instance",
-      help: "compute the value in the application, and pass it in `args`.",
-    });
 }

@@ -10,6 +10,7 @@ import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
+import { describeConstructor, findChangedSettings } from "./constructorInputs.ts";
 import { findCopiedState, everyCopyAsState } from "./copiedState.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
@@ -18,6 +19,7 @@ import { findAwaitedVoidCalls, findUnreachableCatches } from "./handleCalls.ts";
 import { MethodRoutes } from "./keys/routes.ts";
 import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
+import { findImpureCalls } from "./pureCalls.ts";
 import { Refusals } from "./refusals.ts";
 import {
   readServiceClass,
@@ -26,7 +28,7 @@ import {
   type HostedFeature,
   type ServiceClass,
 } from "./serviceClass.ts";
-import { changedFields, checkModules, reportChangedFields } from "./sharedState.ts";
+import { changedFields, checkModules, checkWeakTables, reportChangedFields } from "./sharedState.ts";
 import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
 
@@ -51,7 +53,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       ? refuseUnhosted(service, tooLarge)
       : { kind: "ineligible", reason: hostedBecause, state: everyCopyAsState(service, parameters), errors: [] };
   const state = findCopiedState(facts, parameters);
-  const catches = findUnreachableCatches(facts);
+  const catches = findErrors(facts, parameters);
   if (hostedBecause !== undefined) {
     const errors = [...findOutParameters(facts, parameters), ...catches, ...findAwaitedVoidCalls(facts)];
     return { kind: "ineligible", reason: hostedBecause, state, errors };
@@ -102,6 +104,8 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const routes = isWhole ? undefined : new MethodRoutes(facts, parameters, signatures, refusals);
   if (isWhole) checkPredictors(facts, refusals);
   const methods = describeMethods(facts, parameters, routes, signatures);
+  checkWeakTables(facts, methods, refusals);
+  const ofConstructor = describeConstructor(facts, parameters, refusals);
   checkEffects(facts, signatures, refusals);
   const promised = checkPromise(facts, unread, refusals);
   for (const name of isolatedFields(open, role).filter((field) => !service.members.has(field)))
@@ -126,6 +130,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     keyed: isWhole ? [] : [...facts.keyed.keys()],
     ...(routes?.drawsKeys === true && { drawsKeys: true }),
     parameters: parameters.ofConstructor.map(({ described }) => described),
+    ...ofConstructor,
     methods,
     ...(state && { state }),
     definitions: signatures.describer.definitions(),
@@ -154,6 +159,11 @@ function refuseUnhosted({ open, role }: ServiceClass, features: readonly HostedF
   for (const { node, what } of features)
     refusals.report(what, "RVN154", `\`${role.name}\` must be hosted, because it has ${what}`, node, {});
   return { kind: "refused", diagnostics: refusals.diagnostics, errors: [] };
+}
+
+/** Finds the faults that a hosted service has too. */
+function findErrors(facts: ServiceFacts, parameters: ServiceParameters): readonly Diagnostic[] {
+  return [...findUnreachableCatches(facts), ...findImpureCalls(facts), ...findChangedSettings(facts, parameters)];
 }
 
 function readParameters(

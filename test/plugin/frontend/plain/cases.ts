@@ -360,7 +360,7 @@ export const FIELDS: Cases = {
   },
   "entries from the start": { expected: "RVN301", members: `${SET} constructor() { this.counts.set("a", 1); }` },
   "a value that the constructor draws": {
-    expected: "RVN102",
+    expected: "id",
     members: `${storing("this.salt")} private salt = Math.random();`,
   },
   "a handle that the constructor calls": {

@@ -4,16 +4,26 @@
  *
  * `Value` stands for something that a module exports. The compiler has its name, and `rewritten/service.ts` imports it.
  */
+import type { KeySegment, KeyTerm } from "./keyTerm.ts";
 import type { Definitions, NamedSchema, ProtocolSchema } from "./schema.ts";
 
 export interface PlainService<Value = unknown> {
   readonly role: Value;
   /** The class has `ahead`, so it is one instance on one thread, and its routes do not matter. */
   readonly isWhole?: true;
-  /** The fields that are divided by key: Maps, Sets and records that begin empty. A private name has its `#`. */
+  /**
+   * The fields that are divided by key: Maps, Sets and records that begin empty. A private name has its `#`, and a field of
+   * a helper object has a path, such as `users.#byId`.
+   */
   readonly keyed: readonly string[];
-  /** A key comes from `randomUUID`, so each thread may draw only the ids that it owns. */
+  /** The fields in which only a part of each key selects the thread. */
+  readonly segments?: { readonly [field: string]: KeySegment };
+  /** A key comes from `randomUUID` or `randomBytes`, so each thread may draw only the values whose keys it owns. */
   readonly drawsKeys?: true;
+  /** Those keys, unless the only one is the whole result of `randomUUID`. */
+  readonly drawnKeys?: readonly OwnedKey[];
+  /** The exports that the code of keys names. */
+  readonly keyImports?: { readonly [id: string]: Value };
   /** Those of the constructor. */
   readonly parameters: readonly PlainParameter[];
   /** The positions of the arguments of which no object outlives the constructor. The others must not change. */
@@ -76,11 +86,16 @@ export type PartsByName = readonly (readonly [name: string | null, parts: StateP
 
 export type PlainRoute =
   /** The method uses one key, which the arguments determine. */
-  | { readonly kind: "key"; readonly key: KeyTerm }
+  | ({ readonly kind: "key" } & OwnedKey)
   /** It uses no key, or only one that it draws. The threads take such calls in turn. */
   | { readonly kind: "any" }
   /** It is synchronous and changes nothing. One thread runs it on a copy of these fields, in their order of insertion. */
-  | { readonly kind: "gather"; readonly fields: { readonly [field: string]: Gathered } }
+  | {
+      readonly kind: "gather";
+      readonly fields: { readonly [field: string]: Gathered };
+      /** The fields of which it reads only these keys. A key with an element stands for one key for each element. */
+      readonly only?: { readonly [field: string]: readonly KeyTerm[] };
+    }
   /**
    * It is synchronous, changes nothing, and returns an array to which each entry of the field contributes by itself. Each
    * thread runs it once for each of its entries, and the results are joined in the order of insertion.
@@ -92,8 +107,11 @@ export type PlainRoute =
 /** How much of a field a method reads. With `entries`, the values are plain data or instances of immutable classes. */
 export type Gathered = "size" | "keys" | "entries";
 
-/** The name of a parameter with those of some properties, or the parts of a string that a template joins. */
-export type KeyTerm = { readonly path: readonly string[] } | { readonly join: readonly (string | KeyTerm)[] };
+/** A key, with the part of it that selects the thread if that is not all. */
+export interface OwnedKey {
+  readonly key: KeyTerm;
+  readonly segment?: KeySegment;
+}
 
 /** A variable at the top level of a module. Exactly one of `value` and `beside` is present. */
 export interface TopLevel<Value> {

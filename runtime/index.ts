@@ -77,7 +77,7 @@ export { mergeShares, shareOf } from "./wire/routing/shares.ts";
 export { ownerOf } from "./wire/routing/ownerOf.ts";
 export { dataOfError } from "./system/errors.ts";
 export { withRoutesOf } from "./threads/selectService.ts";
-export { evaluateKey } from "./threads/plain/describePlain.ts";
+export { ownerText } from "./threads/plain/keyOwners.ts";
 export { partitionOf, partitionOfMessage } from "./wire/routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./wire/routing/roleHandlers.ts";
 export type {

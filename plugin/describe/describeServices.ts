@@ -1,4 +1,5 @@
-import type { KeyTerm, PlainRoute } from "../../decorators/plainService.ts";
+import { printTerm } from "../../decorators/keyTerm.ts";
+import type { OwnedKey, PlainRoute } from "../../decorators/plainService.ts";
 import { list } from "../analysis/quote.ts";
 import { rotates, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
@@ -33,17 +34,20 @@ export function describePlain({ name, plain, promised, computedAhead }: ProvedSe
   const methodsWith = (...kinds: readonly PlainRoute["kind"][]): readonly string[] =>
     routes.flatMap(({ method, route }) => (kinds.includes(route.kind) ? [method] : []));
   const keys = routes.flatMap(({ method, route }) =>
-    route.kind === "key" ? [[method, printTerm(route.key)] as const] : [],
+    route.kind === "key" ? [[method, printOwner(route)] as const] : [],
   );
   const promise = `Its \`isolated\` promises that no key affects another, and the application none, through ${list(promised)}.`;
   const runs = ["It runs plain.", ...(promised.length === 0 ? [] : [promise])];
   if (plain.isWhole === true) return [describeWhole(name, computedAhead), ...runs].join(" ");
   const withoutKeys = plain.drawsKeys === true ? "is partitioned by the ids that it draws" : "has no key";
-  const [inTurn, spanning] = [methodsWith("any"), methodsWith("gather", "concatenate", "each")];
+  const fetching = routes.flatMap(({ method, route }) => (namesItsKeys(route) ? [method] : []));
+  const spanning = methodsWith("gather", "concatenate", "each").filter((method) => !fetching.includes(method));
+  const inTurn = methodsWith("any");
   return [
     keys.length === 0 ? `${name} ${withoutKeys}.` : describeKeys(name, keys),
     ...(inTurn.length === 0 ? [] : [`The threads take ${list(inTurn)} in turn.`]),
-    ...(spanning.length === 0 ? [] : [`All threads take part in ${list(spanning)}.`]),
+    ...(fetching.length === 0 ? [] : [`All threads take part in ${list(fetching)}, with only the named entries.`]),
+    ...(spanning.length === 0 ? [] : [`All threads take part in ${list(spanning)}, with all their entries.`]),
     ...runs,
   ].join(" ");
 }
@@ -54,9 +58,16 @@ function describeWhole(name: string, predictors: Role["computedAhead"] = []): st
   return `${name} runs whole on one thread${predicted}.`;
 }
 
-function printTerm(term: KeyTerm): string {
-  if ("path" in term) return term.path.join(".");
-  return `\`${term.join.map((part) => (typeof part === "string" ? part : `\${${printTerm(part)}}`)).join("")}\``;
+function namesItsKeys(route: PlainRoute): boolean {
+  return route.kind === "gather" && Object.keys(route.fields).length === Object.keys(route.only ?? {}).length;
+}
+
+function printOwner({ key, segment }: OwnedKey): string {
+  if (segment === undefined) return printTerm(key);
+  const separator = JSON.stringify(segment.separator);
+  return segment.index === 0
+    ? `${printTerm(key)} up to its first ${separator}`
+    : `${printTerm(key)}.split(${separator})[${String(segment.index)}]`;
 }
 
 function describeKeys(name: string, keys: readonly (readonly [method: string, key: string])[]): string {

@@ -30,10 +30,12 @@ function withReferences(name: string, service: PlainService<ModuleExport>, refer
     ...(value && { value: link(value) }),
     ...(beside && { beside: link(beside) }),
   });
-  const { records, ...others } = service;
+  const { records, keyImports, ...others } = service;
+  const linked = Object.entries(keyImports ?? {}).map(([id, value]) => [id, link(value)] as const);
   return {
     ...others,
     ...(records && { records: { ...records, imported: records.imported.map((value) => link(value)) } }),
+    ...(keyImports && { keyImports: Object.fromEntries(linked) }),
     role: link(service.role, name),
     constants: service.constants.map(linkVariable),
     sinks: service.sinks.map(linkVariable),

@@ -1,10 +1,11 @@
 /** Runs the points-to analysis as a thread would run the service, and answers questions about the result. */
 import { ts } from "ts-morph";
 import { cached } from "../../model/lookUp.ts";
-import { isAssignment, thisContainer } from "../desugar/nodes.ts";
+import { thisContainer } from "../desugar/nodes.ts";
 import { unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
+import { findStateLayout, type StateLayout } from "./keys/holders.ts";
 import { accessedName, nameOf, PointsTo } from "./pointsTo/evaluate.ts";
 import { ARGUMENT, cellOf, createFrame, PROTOTYPE, reachableFrom } from "./pointsTo/heap.ts";
 import type { SideEffect, EffectKind, AbstractObject, Phase, Values } from "./pointsTo/heap.ts";
@@ -17,12 +18,6 @@ export interface ServiceParameters {
   readonly ofMethods: ReadonlyMap<string, readonly ServiceParameter[]>;
 }
 
-export interface KeyedCollection {
-  readonly kind: "Map" | "Set" | "record";
-  /** The expression that creates it. */
-  readonly value: ts.Node;
-}
-
 export class ServiceFacts {
   readonly pointsTo: PointsTo;
   /** False if the analysis has given up. */
@@ -31,7 +26,9 @@ export class ServiceFacts {
   readonly #effects = new Map<string, SideEffect[]>();
   /** The values that each method may return. */
   readonly results = new Map<string, Values>();
-  readonly keyed: ReadonlyMap<string, KeyedCollection>;
+  /** By their paths. */
+  readonly keyed: StateLayout["keyed"];
+  readonly holders: StateLayout["holders"];
 
   constructor(
     readonly service: ServiceClass,
@@ -45,9 +42,7 @@ export class ServiceFacts {
     this.isComplete = this.pointsTo.solve();
     for (const effect of this.isComplete ? [...this.pointsTo.heap.effects.values()].flat() : [])
       cached(this.#effects, `${effect.kind} ${effect.phase}`, () => []).push(effect);
-    this.keyed = new Map(
-      [...service.members.keys()].flatMap((name) => this.#asKeyed(name).map((field) => [name, field])),
-    );
+    ({ keyed: this.keyed, holders: this.holders } = findStateLayout(this));
   }
 
   #addCalls({ ofConstructor, ofMethods }: ServiceParameters): void {
@@ -96,34 +91,9 @@ export class ServiceFacts {
     });
   }
 
-  /** A field is keyed if it begins as an empty collection, which calls change and the constructor does not. */
-  #asKeyed(name: string): readonly KeyedCollection[] {
-    const [declaration, other] = this.service.members.get(name) ?? [];
-    if (declaration === undefined || other !== undefined || !ts.isPropertyDeclaration(declaration)) return [];
-    const assignments = this.effects("write", "construct")
-      .filter((effect) => effect.name === name && [...effect.objects].some((object) => this.isService(object)))
-      .map(({ node }) => node.parent);
-    const assigned = assignments.map((node) => (isAssignment(node) ? node.right : undefined));
-    const [written, ...others] = [...(declaration.initializer ? [declaration.initializer] : []), ...assigned];
-    const value = written && unwrapped(written);
-    const kind = value && others.length === 0 ? this.#emptyCollection(value) : undefined;
-    if (value === undefined || kind === undefined) return [];
-    const isChanged = (phase: Phase): boolean =>
-      this.effects("write", phase).some(({ objects }) => [...objects].some(({ node }) => node === value));
-    return isChanged("call") && !isChanged("construct") ? [{ kind, value }] : [];
-  }
-
-  #emptyCollection(value: ts.Expression): KeyedCollection["kind"] | undefined {
-    if (ts.isObjectLiteralExpression(value)) return value.properties.length === 0 ? "record" : undefined;
-    if (ts.isNewExpression(value) && (value.arguments ?? []).length === 0) {
-      const name = this.libraryNameOf(value.expression);
-      return name === "Map" || name === "Set" ? name : undefined;
-    }
-    const isBare =
-      ts.isCallExpression(value) &&
-      value.arguments.length === 1 &&
-      value.arguments[0]?.kind === ts.SyntaxKind.NullKeyword;
-    return isBare && this.libraryNameOf(value.expression) === "Object.create" ? "record" : undefined;
+  /** Tests for the object of a keyed collection, below which nothing is shared. */
+  isKeyed({ node, phase }: AbstractObject): boolean {
+    return phase === "construct" && this.keyed.values().some(({ value }) => value === node);
   }
 
   /** Returns the member of the library that an expression certainly names. */
@@ -168,8 +138,11 @@ export class ServiceFacts {
       .filter(ts.isClassLike);
   }
 
-  fieldValues(name: string): Values {
-    return [...this.#instances].flatMap((instance) => [...(instance.cells.get(name)?.values ?? [])]);
+  /** @param path The name of a field, or those of several with dots between them. */
+  fieldValues(path: string): Values {
+    const step = (objects: Values, name: string): Values =>
+      objects.flatMap(({ cells }) => [...(cells.get(name)?.values ?? [])]);
+    return (this.service.members.has(path) ? [path] : path.split(".")).reduce(step, [...this.#instances]);
   }
 
   #state: ReadonlySet<AbstractObject> | undefined;

@@ -5,7 +5,7 @@
 import { EventEmitter } from "node:events";
 import type { AnyClass } from "../../../decorators/binding.ts";
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
-import type { KeyTerm, PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
+import type { PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import { handlesOf } from "../../../decorators/schemaTests.ts";
 import type { ModuleConstant } from "../../state/constants/moduleConstant.ts";
@@ -16,9 +16,9 @@ import { senderRulesOf, type SenderRules } from "../../system/senderRules.ts";
 import type { NodeClass } from "../../system/system.ts";
 import { MessageCodec } from "../../wire/codec/messageCodec.ts";
 import { classTestsOf } from "../../wire/codec/payloadRules.ts";
-import { followPath } from "../../wire/routing/fieldPaths.ts";
 import { digest } from "../../wire/routing/tableVersion.ts";
 import { declaredDeadline, nameOfService } from "../serviceMethods.ts";
+import { KeyInputs } from "./keyInputs.ts";
 
 export interface DescribedMethod extends PlainMethod {
   readonly name: string;
@@ -51,6 +51,7 @@ export interface PlainDescription {
   readonly packing: Packing;
   readonly rules: SenderRules;
   readonly methods: readonly DescribedMethod[];
+  readonly keyInputs: KeyInputs;
   /** The fields whose order of insertion a method can see. */
   readonly orderedFields: readonly string[];
   /** True if the service uses an object of the application. Only then does a call pay for its async context. */
@@ -98,20 +99,13 @@ export function describePlain(service: PlainService): PlainDescription {
     packing,
     rules,
     methods,
+    keyInputs: new KeyInputs(service, packing),
     orderedFields: methods.flatMap(orderedBy),
     callsBack: role.prototype instanceof EventEmitter || [...handles, ...service.sinks, ...service.ports].length > 0,
     paths: [...called].map((last, index) => ({ path: last === "" ? [] : [last], index, codec: new MessageCodec([]) })),
     uses: new MessageCodec([]),
     answer: formatOf("a call", true),
   };
-}
-
-/** Keys are compared as text, because a record does not tell `7` from `"7"`. */
-export function evaluateKey(term: KeyTerm | string, values: unknown): string {
-  if (typeof term === "string") return term;
-  return "path" in term
-    ? String(followPath(values, term.path))
-    : term.join.map((part) => evaluateKey(part, values)).join("");
 }
 
 function orderedBy({ route }: PlainMethod): readonly string[] {

@@ -3,6 +3,7 @@
  * docs/internals/plain-services.md has the argument for that.
  */
 import { BOUND, withBinding, type NodeBinding } from "../../../decorators/binding.ts";
+import type { KeySegment } from "../../../decorators/keyTerm.ts";
 import type { PlainParameter } from "../../../decorators/plainService.ts";
 import { redirectSink } from "../../../decorators/sink.ts";
 import { printKey } from "../../host/ownershipError.ts";
@@ -15,6 +16,7 @@ import { OutcomeUnknown } from "../../system/replies.ts";
 import { partitionOf } from "../../wire/routing/partitionOf.ts";
 import type { DescribedMethod, PlainDescription } from "./describePlain.ts";
 import type { Entry } from "./entries.ts";
+import { listKeys, segmentOf } from "./keyOwners.ts";
 import { OwnedField, type KeyRules } from "./ownedField.ts";
 import { drawOnly } from "./ownedIds.ts";
 import { SpanningCalls, type CallPart, type SpanningRoute } from "./spanningCalls.ts";
@@ -37,8 +39,7 @@ export class PlainInstance implements KeyRules {
   readonly spanning: SpanningCalls;
   readonly #options: InstanceOptions;
   readonly #methods: readonly ((entry: Entry) => unknown)[];
-  /** A method uses one key many times. */
-  #ownKey: unknown = {};
+  readonly #segments: ReadonlyMap<string, KeySegment>;
   /** The call whose method is on the stack. */
   #running: Entry | undefined;
 
@@ -48,6 +49,7 @@ export class PlainInstance implements KeyRules {
     const { service, packing, rules, orderedFields } = description;
     const fields = new Map<string, OwnedField>();
     this.#options = options;
+    this.#segments = new Map(Object.entries(service.segments ?? {}));
     this.#redirectSinks();
     const role = description.role as new (...values: unknown[]) => object;
     const binding = { port: (name: string, deadline = Infinity) => this.#portOf(name, deadline) } as NodeBinding;
@@ -56,9 +58,10 @@ export class PlainInstance implements KeyRules {
     this.spanning = new SpanningCalls({ fields, packing, admits: rules.server.admits, partition, partitions, send });
     this.#methods = description.methods.map((method) => this.#methodOf(method));
     if (partitions === 1) return;
+    description.keyInputs.read(this.object);
     for (const name of service.keyed)
       fields.set(name, new OwnedField(this.object, name, orderedFields.includes(name), this));
-    if (service.drawsKeys === true) drawOnly((id) => this.#owns(id));
+    if (service.drawsKeys === true) drawOnly(service.drawnKeys, description.keyInputs, (text) => this.#owns(text));
   }
 
   /** Decodes a call, and runs its method. */
@@ -82,8 +85,7 @@ export class PlainInstance implements KeyRules {
   }
 
   requireOwn(field: string, key: unknown): void {
-    if (key === this.#ownKey) return;
-    if (this.#owns(String(key))) return void (this.#ownKey = key);
+    if (this.#owns(segmentOf(key, this.#segments.get(field)))) return;
     const error = new Error(
       `${this.#options.description.name} has used ${field} at the key ${printKey(key)}, which belongs to another thread. ` +
         "Check that no value has another type than its declared one, and otherwise report a defect in Riven.",
@@ -104,7 +106,12 @@ export class PlainInstance implements KeyRules {
     if (spansKeys && this.#options.partitions > 1)
       return (entry) => {
         const values = this.argumentsOf(entry);
-        return this.spanning.run(route as SpanningRoute, entry.call, () => method.apply(object, values as unknown[]));
+        const named = Object.fromEntries(names.map((parameter, index) => [parameter, values[index]]));
+        return this.spanning.run(route as SpanningRoute, {
+          id: entry.call,
+          method: () => method.apply(object, values as unknown[]),
+          keysOf: (term) => listKeys(term, { values: named, inputs: this.#options.description.keyInputs }),
+        });
       };
     if (parameters.some(({ handle, holdsInstances }) => (handle ?? holdsInstances) !== undefined))
       return (entry) => method.apply(object, this.argumentsOf(entry) as unknown[]);

@@ -2,10 +2,9 @@
  * One thread's part of a Map, a Set or a record that is divided by key. It checks that the thread owns each key that
  * code uses, and notes when each was inserted, if a method can see that order.
  */
-import { PRIVATE_FIELDS, type PrivateFields } from "../../../decorators/ambient.ts";
-import { ancestorsOf } from "../../../decorators/metadata.ts";
-import type { RoleClass } from "../../../decorators/binding.ts";
 import type { Gathered } from "../../../decorators/plainService.ts";
+import { interceptCollection, isCollection, type Collection, type Interceptor } from "./collectionChecks.ts";
+import { accessorsOf, readPath } from "./fieldAccess.ts";
 
 export interface KeyRules {
   /** @throws Error unless this thread owns the key. */
@@ -14,7 +13,7 @@ export interface KeyRules {
   now(): number;
 }
 
-type Container = Map<unknown, unknown> | Set<unknown> | { [key: string]: unknown };
+type Container = Collection | { [key: string]: unknown };
 
 /** Some entries, with the times of their insertion. */
 export interface Entries {
@@ -23,25 +22,33 @@ export interface Entries {
   readonly values: readonly unknown[];
 }
 
-export class OwnedField {
+export class OwnedField implements Interceptor {
+  /** The container that code reads in place of an instance of a subclass, whose own fields must stay. */
+  substitute: Collection | undefined;
   readonly #name: string;
   readonly #rules: KeyRules;
   readonly #write: (value: unknown) => void;
   /** The object without the checks, if it is a record. */
   readonly #content: Container;
   readonly #checked: object;
+  readonly #isOfSubclass: boolean;
   readonly #times: Map<unknown, number> | undefined;
+  /** A method uses one key many times. */
+  #ownKey: unknown = {};
 
   /** @throws Error when the field is private, and the project's compiler has hidden it. */
-  constructor(object: object, name: string, isOrdered: boolean, rules: KeyRules) {
-    const [read, write] = accessorsOf(object, name);
-    const content = read(object) as Container;
+  constructor(instance: object, name: string, isOrdered: boolean, rules: KeyRules) {
+    const path = name.split(".");
+    const holder = readPath(instance, path.slice(0, -1)) as object;
+    const [read, write] = accessorsOf(holder, path.at(-1) ?? name);
+    const content = read(holder) as Container;
     this.#name = name;
     this.#rules = rules;
-    this.#write = (value) => write(object, value);
+    this.#write = (value) => write(holder, value);
     this.#content = content;
+    this.#isOfSubclass = isCollection(content) && content.constructor !== Map && content.constructor !== Set;
     this.#times = isOrdered ? new Map() : undefined;
-    this.#checked = isCollection(content) ? this.#checkCollection(content) : this.#checkRecord(content);
+    this.#checked = isCollection(content) ? interceptCollection(content, this) : this.#checkRecord(content);
     this.#write(this.#checked);
   }
 
@@ -49,13 +56,35 @@ export class OwnedField {
     return isCollection(this.#content) ? this.#content.size : Object.keys(this.#content).length;
   }
 
-  /** Lists this thread's entries. With `keys`, they have no values. */
-  list(extent: Exclude<Gathered, "size">): Entries {
+  check(key: unknown): void {
+    if (key === this.#ownKey) return;
+    this.#rules.requireOwn(this.#name, key);
+    this.#ownKey = key;
+  }
+
+  noteStored(key: unknown): void {
+    if (this.#times?.has(key) === false) this.#times.set(key, this.#rules.now());
+  }
+
+  noteDeleted(key: unknown): void {
+    this.#times?.delete(key);
+  }
+
+  noteCleared(): void {
+    this.#times?.clear();
+  }
+
+  /**
+   * Lists this thread's entries. With `keys`, they have no values.
+   *
+   * @param named Selects some keys, which need not be present.
+   */
+  list(extent: Exclude<Gathered, "size">, named?: readonly unknown[]): Entries {
     const content = this.#content;
-    const keys = isCollection(content) ? [...content.keys()] : Object.keys(content);
+    const all = (): readonly unknown[] => (isCollection(content) ? [...content.keys()] : Object.keys(content));
+    const keys = named?.filter((key) => this.#has(key)) ?? all();
     const times = keys.map((key) => this.#times?.get(key) ?? 0);
-    if (extent === "keys") return { keys, times, values: [] };
-    return { keys, times, values: isCollection(content) ? [...content.values()] : Object.values(content) };
+    return { keys, times, values: extent === "keys" ? [] : keys.map((key) => this.#valueAt(key)) };
   }
 
   /** Creates an ordinary container of this field's kind. */
@@ -75,43 +104,31 @@ export class OwnedField {
 
   /** Puts another container in the field, until {@link restore}. */
   replace(container: Container): void {
-    this.#write(container);
+    if (this.#isOfSubclass) this.substitute = container as Collection;
+    else this.#write(container);
   }
 
   restore(): void {
+    this.substitute = undefined;
     this.#write(this.#checked);
   }
 
-  /** The collection keeps its identity and its slots, so iteration and `size` cost nothing. */
-  #checkCollection(collection: Map<unknown, unknown> | Set<unknown>): object {
-    const base = Reflect.getPrototypeOf(collection) as object;
-    const [name, rules, times] = [this.#name, this.#rules, this.#times];
-    const checked = Object.create(base) as object;
-    for (const method of KEYED_METHODS.filter((known) => known in base)) {
-      const original = Reflect.get(base, method) as (key: unknown, value: unknown) => unknown;
-      const ordered = method === "get" || method === "has" ? undefined : times;
-      function value(this: Map<unknown, unknown>, key: unknown, entry: unknown): unknown {
-        rules.requireOwn(name, key);
-        const result = original.call(this, key, entry);
-        if (method === "delete") ordered?.delete(key);
-        else if (ordered?.has(key) === false) ordered.set(key, rules.now());
-        return result;
-      }
-      Object.defineProperty(checked, method, { value });
-    }
-    const clear = Reflect.get(base, "clear") as () => void;
-    const clearBoth = (): void => {
-      times?.clear();
-      clear.call(collection);
-    };
-    Object.defineProperty(checked, "clear", { value: clearBoth });
-    return Object.setPrototypeOf(collection, checked) as object;
+  /** This and the next method bypass the checks, and the methods of a subclass. */
+  #has(key: unknown): boolean {
+    const content = this.#content;
+    if (!isCollection(content)) return Object.hasOwn(content, key as string);
+    return (content instanceof Map ? Map : Set).prototype.has.call(content, key);
+  }
+
+  #valueAt(key: unknown): unknown {
+    const content = this.#content;
+    if (!isCollection(content)) return content[key as string];
+    return content instanceof Map ? Map.prototype.get.call(content, key) : key;
   }
 
   #checkRecord(record: { [key: string]: unknown }): object {
-    const [name, rules, times] = [this.#name, this.#rules, this.#times];
     const check = (key: string | symbol): void => {
-      if (typeof key === "string") rules.requireOwn(name, key);
+      if (typeof key === "string") this.check(key);
     };
     return new Proxy(record, {
       get(target, key): unknown {
@@ -119,33 +136,8 @@ export class OwnedField {
         return Reflect.get(target, key);
       },
       has: (target, key) => (check(key), key in target),
-      set(target, key, value) {
-        check(key);
-        if (times?.has(key) === false) times.set(key, rules.now());
-        return Reflect.set(target, key, value);
-      },
-      deleteProperty: (target, key) => (check(key), times?.delete(key), Reflect.deleteProperty(target, key)),
+      set: (target, key, value) => (check(key), this.noteStored(key), Reflect.set(target, key, value)),
+      deleteProperty: (target, key) => (check(key), this.noteDeleted(key), Reflect.deleteProperty(target, key)),
     });
   }
-}
-
-const KEYED_METHODS = ["get", "has", "set", "add", "delete", "getOrInsert", "getOrInsertComputed"];
-
-function isCollection(container: Container): container is Map<unknown, unknown> | Set<unknown> {
-  return container instanceof Map || container instanceof Set;
-}
-
-function accessorsOf(object: object, name: string): PrivateFields[string] {
-  if (!name.startsWith("#"))
-    return [(owner): unknown => Reflect.get(owner, name), (owner, value) => void Reflect.set(owner, name, value)];
-  const classes = ancestorsOf(object.constructor as RoleClass);
-  const [found] = classes.flatMap(({ owner }) => {
-    const accessors = (Reflect.get(owner, PRIVATE_FIELDS) as PrivateFields | undefined)?.[name];
-    return accessors === undefined ? [] : [accessors];
-  });
-  if (found !== undefined) return found;
-  throw new Error(
-    `Riven cannot reach the field ${name} of ${object.constructor.name}, because the project's compiler has replaced ` +
-      "it. Declare it private, or compile for the target ES2022 or a later one.",
-  );
 }

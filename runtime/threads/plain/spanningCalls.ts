@@ -7,6 +7,7 @@
  * No thread waits for another. The queues of all hold the same earlier calls, and the method is synchronous, so the parts
  * together are the state after exactly those calls.
  */
+import type { KeyTerm } from "../../../decorators/keyTerm.ts";
 import type { PlainRoute } from "../../../decorators/plainService.ts";
 import type { Packing, Wrapped } from "../../system/packing.ts";
 import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
@@ -27,6 +28,13 @@ export interface CallPart {
 
 /** By field: its entries, or their number. */
 type Content = { readonly [field: string]: Entries | number };
+
+export interface SpanningCall {
+  readonly id: number;
+  /** Runs the method with the arguments of the call. */
+  readonly method: () => unknown;
+  readonly keysOf: (term: KeyTerm) => readonly unknown[];
+}
 
 interface Collecting {
   readonly parts: CallPart[];
@@ -53,12 +61,13 @@ export class SpanningCalls {
   }
 
   /** Returns the promise of the result on the first thread, and nothing on the others. */
-  run(route: SpanningRoute, id: number, method: () => unknown): Promise<unknown> | undefined {
+  run(route: SpanningRoute, given: SpanningCall): Promise<unknown> | undefined {
+    const { id, method } = given;
     const { partition, packing, admits, send } = this.#options;
     let part: CallPart;
     try {
       const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
-      const content = this.#contentOf(route, method);
+      const content = this.#contentOf(route, given);
       // An entry may hold what the method does not read, such as a timer.
       const holdsObjects = route.kind === "gather" && Object.values(content).some(hasObjectValue);
       const wrapped = holdsObjects ? { packed: packing.pack(content, "flatten") } : packing.wrap(content);
@@ -91,12 +100,13 @@ export class SpanningCalls {
     return this.#options.fields.get(name) as OwnedField;
   }
 
-  #contentOf(route: SpanningRoute, method: () => unknown): Content {
+  #contentOf(route: SpanningRoute, { method, keysOf }: SpanningCall): Content {
     if (route.kind === "each") return (method(), {});
     if (route.kind === "gather") {
       const fields = Object.entries(route.fields).map(([name, extent]) => {
         const field = this.#field(name);
-        return [name, extent === "size" ? field.size : field.list(extent)] as const;
+        const named = route.only && Object.hasOwn(route.only, name) ? route.only[name] : undefined;
+        return [name, extent === "size" ? field.size : field.list(extent, named?.flatMap(keysOf))] as const;
       });
       return Object.fromEntries(fields);
     }

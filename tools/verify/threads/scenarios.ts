@@ -1,6 +1,8 @@
 /** Makes the sequences of calls with which a plain service is tested. Each runs on a new instance. */
-import type { KeyTerm, PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
-import { type Choose, evaluateKey, partitionOf } from "../../../runtime/index.ts";
+import { nodesOfKind } from "../../../decorators/keyCode.ts";
+import type { KeyTerm } from "../../../decorators/keyTerm.ts";
+import type { PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
+import { type Choose, ownerText, partitionOf } from "../../../runtime/index.ts";
 import { decodeValue, type HandleAnswer } from "../../../runtime/recording/index.ts";
 import { streamsOf } from "../../simulator/schedulers/streams.ts";
 import { generateValue, UninhabitedError, type ValueSource } from "../../simulator/workload/generateValue.ts";
@@ -57,7 +59,7 @@ function underSecondKey(
   const first: unknown = Reflect.get(holder, property);
   const ownerWith = (part: unknown): number => {
     Reflect.set(holder, property, part);
-    return ownerOf(evaluateKey(route.key, named));
+    return ownerOf(ownerText(route, { values: named }));
   };
   const owner = ownerWith(first);
   const taken = new Set([...secondKeys].flat());
@@ -80,6 +82,7 @@ function variantsOf(key: unknown): readonly unknown[] {
 }
 
 function pathsIn(term: KeyTerm): readonly (readonly string[])[] {
+  if ("code" in term) return nodesOfKind(term.code, "argument").map(([, name]) => [String(name)]);
   return "path" in term ? [term.path] : term.join.flatMap((part) => (typeof part === "string" ? [] : pathsIn(part)));
 }
 

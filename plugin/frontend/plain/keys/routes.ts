@@ -1,20 +1,29 @@
 /** Decides on which threads each method runs, and checks that the constructor and its timers may run on all. */
 import { ts } from "ts-morph";
-import type { Gathered, KeyTerm, PlainRoute } from "../../../../decorators/plainService.ts";
+import { nodesOfKind } from "../../../../decorators/keyCode.ts";
+import type { KeyTerm } from "../../../../decorators/keyTerm.ts";
+import type { Gathered, PlainRoute, PlainService } from "../../../../decorators/plainService.ts";
+import type { DiagnosticDetails } from "../../../diagnostics/createDiagnostic.ts";
+import { distinctBy } from "../../../model/lists.ts";
 import { lookUp } from "../../../model/lookUp.ts";
-import { isErased, isStatic } from "../../desugar/nodes.ts";
+import type { ModuleExport } from "../../../model/plainVerdict.ts";
+import { isAccess, isErased, isStatic } from "../../desugar/nodes.ts";
 import { optionOf } from "../../syntax/riven/decoratorOf.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { memberType } from "../../types/ownClasses.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "../facts.ts";
-import { ARGUMENT, reachableFrom } from "../pointsTo/heap.ts";
+import { accessedName } from "../pointsTo/evaluate.ts";
+import { ARGUMENT, ELEMENTS, reachableFrom, type Values } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
+import type { Holder } from "./holders.ts";
+import { KeyOwners, type KeyUse } from "./ownership.ts";
 import { Spanning } from "./spanning.ts";
-import { printKey, routeTermOf, TermSearch } from "./terms.ts";
-import { UseSearch, type Scope, type StateUse } from "./uses.ts";
+import { nameOfTerm, sourceOfTerm, termOf } from "./symbolicValues.ts";
+import { TermSearch } from "./terms.ts";
+import { encloses, UseSearch, type Scope, type StateUse } from "./uses.ts";
 
 type FieldUse = Extract<StateUse, { field: string }>;
 
@@ -27,8 +36,8 @@ interface Walked {
 
 export class MethodRoutes {
   readonly methods = new Map<string, PlainRoute>();
-  drawsKeys = false;
   readonly #terms: TermSearch;
+  readonly #owners: KeyOwners;
   readonly #spanning: Spanning;
 
   constructor(
@@ -38,16 +47,24 @@ export class MethodRoutes {
     private readonly refusals: Refusals,
   ) {
     const search = new UseSearch(facts);
-    this.#terms = new TermSearch(search);
-    this.#spanning = new Spanning(this.#terms);
-    const walk = (name: string, code: FunctionCode): Walked => {
-      const scope = search.createScope(code);
+    this.#terms = new TermSearch(search, (type) => {
+      const { blocker, classes, packageClass } = signatures.copying(type);
+      return blocker === undefined && classes.length === 0 && packageClass === undefined;
+    });
+    this.#owners = new KeyOwners(this.#terms);
+    this.#spanning = new Spanning(this.#terms, this.#owners.segments);
+    const walk = (name: string, code: FunctionCode, self: Holder | undefined): Walked => {
+      const scope = search.createScope(code, undefined, undefined, self);
       this.#terms.roots.set(scope, parameters.ofMethods.get(name) ?? []);
       return { name, code, scope, uses: search.usesIn(code, scope) };
     };
-    const methods = [...facts.service.methods].map(([name, code]) => walk(name, code));
-    const timers = this.#timers().map((code) => walk("", code));
+    const methods = [...facts.service.methods].map(([name, code]) => walk(name, code, facts.holders.get("")));
+    const timers = this.#timers().flatMap((code) => {
+      const holders = [...facts.holders.values()].filter(({ classes }) => classes.some((own) => encloses(own, code)));
+      return (holders.length === 0 ? [undefined] : holders).map((self) => walk("", code, self));
+    });
     this.#terms.uses.push(...[...methods, ...timers].flatMap(({ uses }) => uses));
+    this.#divideKeys([...methods, ...timers]);
     // A second key is the most telling cause, and each field gets one diagnostic.
     const usesKey = ({ uses }: Walked): number => Number(uses.some(({ kind }) => kind === "key"));
     for (const method of methods.toSorted((a, b) => usesKey(b) - usesKey(a)))
@@ -55,6 +72,40 @@ export class MethodRoutes {
     for (const timer of timers) this.#checkTimer(timer);
     this.#checkConstructor(new Set(timers.map(({ code }) => code)));
     for (const use of this.#terms.uses) this.#checkEscape(use);
+  }
+
+  /** Returns what the runtime needs to know of the keys, besides the routes. */
+  describeKeys(): Pick<PlainService<ModuleExport>, "segments" | "drawsKeys" | "drawnKeys" | "keyImports"> {
+    const { byField } = this.#owners.segments;
+    const drawn = [...this.#owners.drawn.values()];
+    const isWholeId = drawn.every(({ key, segment }) => !segment && nameOfTerm(key) === '["drawn",""]');
+    const named = nodesOfKind([[...this.methods.values()], drawn], "import").map(([, id]) => id);
+    const imports = [...this.#terms.imports].filter(([id]) => named.includes(id));
+    return {
+      ...(byField.size > 0 && { segments: Object.fromEntries(byField) }),
+      ...(drawn.length > 0 && { drawsKeys: true }),
+      ...(!isWholeId && { drawnKeys: drawn }),
+      ...(imports.length > 0 && { keyImports: Object.fromEntries(imports) }),
+    };
+  }
+
+  #divideKeys(all: readonly Walked[]): void {
+    const owners = this.#owners;
+    const writers = all
+      .filter(({ uses }) => fieldUses(uses).every(isKeyUse))
+      .filter(({ code }) => !this.#isReading(code));
+    const groups = all.map(({ code, uses }) => {
+      const shared = uses.filter(isKeyUse).filter((use) => !owners.isDrawn(use));
+      // A method that only reads can fetch the entries of other threads.
+      const mayFetch = this.#isReading(code) && owners.ownershipOf(shared, () => true).owned.size < shared.length;
+      const visited =
+        shared.length > 0 ? fieldUses(uses).filter(({ kind }) => kind === "keys" || kind === "entries") : [];
+      return mayFetch ? [] : [...shared, ...visited].map(({ field }) => field);
+    });
+    owners.divideKeys(
+      writers.map(({ uses }) => uses.filter(isKeyUse)),
+      groups,
+    );
   }
 
   /** Lists the functions that the constructor leaves to run later. */
@@ -88,16 +139,17 @@ export class MethodRoutes {
 
   #checkConstructor(timers: ReadonlySet<ts.Node>): void {
     const { search } = this.#terms;
-    const members = this.facts.service.classes.flatMap((owner) =>
-      owner.members.filter((member) => !isErased(member) && !isStatic(member)),
-    );
     const isRun = (member: ts.Node): boolean =>
       ts.isConstructorDeclaration(member) || (ts.isPropertyDeclaration(member) && codeOf(member) === undefined);
-    for (const member of members.filter(isRun))
-      for (const use of search.usesIn(member, search.createScope(member), timers)) {
+    const scopes = [...this.facts.holders.values()].flatMap((self) =>
+      self.classes
+        .flatMap(({ members }) => members.filter((member) => !isErased(member) && !isStatic(member) && isRun(member)))
+        .map((member) => search.createScope(member, undefined, undefined, self)),
+    );
+    for (const scope of scopes)
+      for (const use of search.usesIn(scope.code, scope, timers)) {
         this.#checkEscape(use);
-        const isInitial = use.kind === "alias" && ts.isBinaryExpression(use.node.parent);
-        if (use.field === undefined || isInitial) continue;
+        if (use.field === undefined) continue;
         this.refusals.report(
           use.field,
           "RVN302",
@@ -114,10 +166,16 @@ export class MethodRoutes {
   #checkEscape({ kind, field, node }: StateUse): void {
     const { name } = this.facts.service.role;
     if (kind === "escape")
-      this.refusals.report(node, "RVN315", `\`${name}\` hands itself to other code`, node, {
-        label: "through this, other code could use any key",
-        help: "pass the data that the other code needs, or an arrow function that calls a method with the key.",
-      });
+      this.refusals.report(
+        node,
+        "RVN315",
+        `\`${name}\` hands ${this.facts.isSelf(node) || this.facts.holders.size === 1 ? "itself" : "its keyed state"} to other code`,
+        node,
+        {
+          label: "through this, other code could use any key",
+          help: "pass the data that the other code needs, or an arrow function that calls a method with the key.",
+        },
+      );
     else if (kind === "inherited")
       this.refusals.report(node, "RVN196", `\`${name}\` uses a member of its base class`, node, {
         label: "the listeners are on the application's thread",
@@ -141,30 +199,25 @@ export class MethodRoutes {
 
   #route(method: Walked): PlainRoute {
     const { name, code } = method;
-    const uses = method.uses.filter(
-      (use): use is FieldUse => use.field !== undefined && !["alias", "leak", "replace"].includes(use.kind),
+    const uses = fieldUses(method.uses);
+    const { main, owned, drawn } = this.#owners.ownershipOf(uses.filter(isKeyUse), (term) =>
+      this.#agreesWithBy(name, term),
     );
-    const keys = new Map(
-      uses.filter((use) => use.kind === "key").map((use) => [use, this.#terms.termsOf(use.key, use.scope)]),
-    );
-    const printed = new Map([...keys].map(([use, terms]) => [use, printKey(terms)]));
-    const routable = [...keys].flatMap(([use, terms]) => {
-      const term =
-        printed.get(use) === undefined
-          ? undefined
-          : terms.map(routeTermOf).find((candidate) => candidate !== undefined);
-      return term === undefined ? [] : [{ use, term }];
-    });
-    const main = routable.find(({ term }) => this.#agreesWithBy(name, term)) ?? routable[0];
-    const isOwned = (use: FieldUse): boolean => {
-      const key = use.kind === "key" ? printed.get(use) : undefined;
-      return key === "drawn" || (main !== undefined && key === printed.get(main.use));
-    };
-    const strays = uses.filter((use) => !isOwned(use));
+    const strays = uses.filter((use) => !owned.has(use));
     if (strays.length === 0) {
-      this.drawsKeys ||= [...printed.values()].includes("drawn");
+      if (!this.#owners.addDrawn(drawn))
+        this.refusals.report(
+          drawn,
+          "RVN305",
+          "the service computes too many keys from what it draws",
+          code.name ?? code,
+          {
+            label: "a thread would have to own all of them",
+            help: "use the drawn id itself as the key of each field.",
+          },
+        );
       if (main === undefined) return { kind: "any" };
-      if (!this.#agreesWithBy(name, main.term))
+      if (!this.#agreesWithBy(name, main.key.key))
         this.refusals.report(
           code,
           "RVN304",
@@ -175,11 +228,11 @@ export class MethodRoutes {
             help: "remove `by`, or name this key in it.",
           },
         );
-      return { kind: "key", key: main.term };
+      return { kind: "key", ...main.key };
     }
     const route = this.#spanningRoute(method, uses);
     if (route !== undefined) return route;
-    const first = main?.use ?? uses.find(isOwned);
+    const first = main?.use ?? uses.find((use) => owned.has(use));
     for (const use of strays) this.#reportStray(method, use, first);
     return { kind: "any" };
   }
@@ -191,6 +244,7 @@ export class MethodRoutes {
     if (given === undefined) return true;
     const pathsIn = (part: string | KeyTerm): readonly (readonly string[])[] => {
       if (typeof part === "string") return [];
+      if ("code" in part) return nodesOfKind(part.code, "argument").map(([, name]) => [String(name)]);
       return "path" in part ? [part.path] : part.join.flatMap(pathsIn);
     };
     // The columns of a method with one object as its parameter are the properties of that object.
@@ -233,7 +287,7 @@ export class MethodRoutes {
     const fields: { [field: string]: Gathered } = {};
     for (const use of uses) {
       const isSet = this.facts.keyed.get(use.field)?.kind === "Set";
-      const content = use.kind === "keys" || isSet ? "keys" : "entries";
+      const content = use.kind === "keys" || isSet || isPresenceTest(use) ? "keys" : "entries";
       const needed = use.kind === "size" ? "size" : content;
       if (order.indexOf(needed) >= order.indexOf(lookUp(fields, use.field) ?? "size")) fields[use.field] = needed;
     }
@@ -243,39 +297,94 @@ export class MethodRoutes {
       ([name, needed]) => needed !== "entries" || (!isForeign && this.#hasCopyableEntries(name)),
     );
     if (isCopyable && this.#sharedComparison(code, Object.keys(fields)) === undefined)
-      return { kind: "gather", fields };
+      return { kind: "gather", fields, ...this.#namedKeys(uses) };
     return isEach() ? { kind: "each" } : undefined;
+  }
+
+  /** Lists the keys of each field of which a method reads only entries that its arguments name. */
+  #namedKeys(uses: readonly FieldUse[]): Pick<Extract<PlainRoute, { kind: "gather" }>, "only"> {
+    const isNamed = (term: KeyTerm | undefined): term is KeyTerm =>
+      term !== undefined && /^(?:caller|element)$/.test(sourceOfTerm(term) ?? "");
+    const only = [...Map.groupBy(uses, ({ field }) => field)].flatMap(([field, ofField]) => {
+      const terms = ofField.flatMap((use) =>
+        isKeyUse(use) && !this.#owners.isObject(use) ? this.#owners.valuesOf(use).map(termOf) : [undefined],
+      );
+      return terms.every(isNamed) ? [[field, distinctBy(terms, nameOfTerm)] as const] : [];
+    });
+    return only.length === 0 ? {} : { only: Object.fromEntries(only) };
   }
 
   #hasCopyableEntries(field: string): boolean {
     const { facts, signatures } = this;
-    const { checker } = facts.service.open;
-    const type = memberType(facts.service.node, field, checker) ?? checker.getUnknownType();
+    const type = this.#typeOf(field);
     const { blocker, classes } = signatures.copying(type, true);
     // An interface may hide an instance of a class, whose copy would lack its methods.
-    const isData = facts.holdsOnlyData(facts.fieldValues(field), classes);
+    const isData = facts.holdsOnlyData(this.#entriesOf(field), classes);
     if (blocker !== undefined || !isData) return false;
     for (const owner of classes) signatures.classes.add(owner);
     return true;
+  }
+
+  /** Returns the type of a field. For a subclass, it is that of the Map or the Set which that extends. */
+  #typeOf(field: string): ts.Type {
+    const { node, open } = this.facts.service;
+    const { checker } = open;
+    const propertyOf = (owner: ts.Type, name: string): ts.Type => {
+      const symbol = owner.getProperties().find((property) => ts.symbolName(property) === name);
+      return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
+    };
+    const type = field.split(".").reduce(propertyOf, checker.getTypeAtLocation(node));
+    const [visit] = this.facts.holders.has(field) ? propertyOf(type, "forEach").getCallSignatures() : [];
+    const [callback] = visit?.parameters.flatMap((symbol) => checker.getTypeOfSymbol(symbol).getCallSignatures()) ?? [];
+    const whole = callback?.parameters[2];
+    return whole === undefined ? type : checker.getTypeOfSymbol(whole);
+  }
+
+  #entriesOf(field: string): Values {
+    const values = this.facts.fieldValues(field);
+    return this.facts.holders.has(field)
+      ? values.flatMap(({ cells }) => [...(cells.get(ELEMENTS)?.values ?? [])])
+      : values;
   }
 
   /** Finds a test for the identity of a shared object to which entries refer. In a copy of those, it is another object. */
   #sharedComparison(code: FunctionCode, fields: readonly string[]): ts.Node | undefined {
     const { facts } = this;
     const copied = reachableFrom(fields.flatMap((field) => facts.fieldValues(field)));
+    // The analysis takes the text that a hash or a `pure` function returns for an object.
+    const seeksPrimitive = (node: ts.Node): boolean =>
+      ts.isCallExpression(node) &&
+      node.arguments[0] !== undefined &&
+      isScalar(facts.service.open.checker.getTypeAtLocation(node.arguments[0]));
     // The analysis does not know which method calls a `pure` function.
     return [...facts.effectsOf(code), ...facts.effects("compare", "pure")].find(
-      ({ kind, objects }) =>
-        kind === "compare" && [...objects].some((object) => object.phase !== "call" && copied.has(object)),
+      ({ kind, node, objects }) =>
+        kind === "compare" &&
+        !seeksPrimitive(node) &&
+        [...objects].some((object) => object.phase !== "call" && copied.has(object)),
     )?.node;
+  }
+
+  #explainKey({ key, scope }: KeyUse): DiagnosticDetails {
+    const terms = this.#terms;
+    terms.forgetObstacle();
+    terms.termsOf(key, scope);
+    const { node = key, helper } = terms.obstacle ?? {};
+    const span = spanOf(node, this.facts.service.open.root);
+    return {
+      label: "this is not known before the call",
+      related: node === key ? [] : [{ message: "the caller cannot evaluate this", span }],
+      help:
+        helper === undefined
+          ? "compute the key from the arguments and the settings alone, in one expression or in a function, or draw it with `randomUUID()`. If it comes from an entry, the clock or a handle, let one method return it, and pass it to a second."
+          : `export \`${helper}\`, so that the caller can run it.`,
+    };
   }
 
   #reportStray({ name: method, code }: Walked, use: FieldUse, first: FieldUse | undefined): void {
     const { field } = use;
-    const { root, checker } = this.facts.service.open;
-    const isObject = (key: ts.Node): boolean =>
-      this.facts.valuesOf(key).length > 0 && !isScalar(checker.getTypeAtLocation(key));
-    if (use.kind === "key" && isObject(use.key))
+    const { root } = this.facts.service.open;
+    if (use.kind === "key" && this.#owners.isObject(use))
       return this.refusals.report(field, "RVN305", `\`${method}\` uses an object as a key of \`${field}\``, use.key, {
         label: "a handle or another object cannot be a key",
         help: "use a string or a number as the key, such as the id of a connection or a topic, and keep the object in its entry. Listeners for all keys belong in the application: emit an event.",
@@ -321,10 +430,7 @@ export class MethodRoutes {
         "RVN305",
         `the arguments of \`${method}\` do not give its key in \`${field}\``,
         use.key,
-        {
-          label: "this is not known before the call",
-          help: "use a parameter, a property of one that no code changes, a template of those, or `randomUUID()`. Compute any other key in the application.",
-        },
+        this.#explainKey(use),
       );
     const isSame = first.field === field;
     this.refusals.report(field, "RVN303", `\`${method}\` uses \`${field}\` by a second key`, use.key, {
@@ -337,4 +443,20 @@ export class MethodRoutes {
         : `move \`${field}\` out of the class, into an object that a module exports. Change it here through \`sink(object)\`, whose calls run in the application, and read it there; a method without \`@Ask\` may delegate to it. Or emit an event, on which the application updates it or calls a second service.`,
     });
   }
+}
+
+function isKeyUse(use: StateUse): use is KeyUse {
+  return use.kind === "key";
+}
+
+/** Omits the uses that read nothing, and those that are refused anyway. */
+function fieldUses(uses: readonly StateUse[]): readonly FieldUse[] {
+  return uses.filter(
+    (use): use is FieldUse => use.field !== undefined && !["alias", "leak", "replace"].includes(use.kind),
+  );
+}
+
+function isPresenceTest({ kind, node }: FieldUse): boolean {
+  const callee = ts.isCallExpression(node) ? node.expression : undefined;
+  return kind === "key" && callee !== undefined && isAccess(callee) && accessedName(callee) === "has";
 }

@@ -8,13 +8,18 @@ import { reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
 import { initializerOf, type FunctionCode } from "../serviceClass.ts";
 import { isOnlyCompared } from "./clockReadings.ts";
-import { printKey, type FieldIteration, type TermSearch } from "./terms.ts";
+import type { FieldSegments } from "./segments.ts";
+import { areEqual } from "./symbolicValues.ts";
+import type { FieldIteration, TermSearch } from "./terms.ts";
 import { encloses, isDropped, takesAtMost, type Scope } from "./uses.ts";
 
 const statementsOf = ({ body }: FunctionCode): readonly ts.Node[] => (ts.isBlock(body) ? body.statements : [body]);
 
 export class Spanning {
-  constructor(private readonly terms: TermSearch) {}
+  constructor(
+    private readonly terms: TermSearch,
+    private readonly segments: FieldSegments,
+  ) {}
 
   /** Tests whether running a function on each thread does what running it once on all entries would. */
   isEach(code: FunctionCode, scope: Scope, depth = 0): boolean {
@@ -42,7 +47,7 @@ export class Spanning {
       const callee = unwrapped(node.expression);
       const field = isAccess(callee) ? search.fieldOf(callee.expression, scope) : undefined;
       if (isAccess(callee) && field !== undefined && accessedName(callee) === "clear") return true;
-      const code = search.calleeOf(node);
+      const code = search.calleeOf(node, scope);
       const inner = code && scope.entered.get(node);
       if (code && inner)
         return (
@@ -108,9 +113,12 @@ export class Spanning {
     const { terms } = this;
     const { search } = terms;
     const { facts } = search;
-    const own = printKey([{ kind: "visited", loop: iteration.loop }]);
-    const uses = search.usesIn(loop, scope).filter(({ node, kind }) => node !== iteration.loop && kind !== "alias");
-    if (!uses.every((use) => use.kind === "key" && printKey(terms.termsOf(use.key, use.scope)) === own)) return false;
+    const own = [{ kind: "visited", loop: iteration.loop }] as const;
+    const uses = search
+      .usesIn(loop, scope)
+      .filter((use) => (use.node !== iteration.loop || use.scope !== iteration.scope) && use.kind !== "alias");
+    if (!uses.every((use) => use.kind === "key" && areEqual(terms.termsOf(use.key, use.scope), own))) return false;
+    if (!uses.every(({ field = "" }) => this.segments.agree(field, iteration.field))) return false;
     // The entries that one call inserts on several threads would have no order.
     if (uses.some((use) => use.kind === "key" && use.stored !== undefined && use.field !== iteration.field))
       return false;
@@ -142,7 +150,7 @@ export class Spanning {
         if (declaration === undefined || encloses(loop, declaration) || ts.isSourceFile(ownerOf(declaration)))
           return true;
         if (declaration === output) return isAppending(name, facts.service.open.checker);
-        if (search.fieldOf(name, scope) !== undefined) return true;
+        if ((search.fieldOf(name, scope) ?? search.holderOf(name, scope)) !== undefined) return true;
         const isMutable = [...reachableFrom(facts.valuesOf(name))].some(
           (object) => written.has(object) || object.kind === "function",
         );
@@ -179,7 +187,9 @@ export class Spanning {
     }
     if (!statements.slice(0, -1).every((statement) => this.#isRepeatable(statement, scope))) return undefined;
     const node = unwrapped(result);
-    const [helper, inner] = ts.isCallExpression(node) ? [terms.search.calleeOf(node), scope.entered.get(node)] : [];
+    const [helper, inner] = ts.isCallExpression(node)
+      ? [terms.search.calleeOf(node, scope), scope.entered.get(node)]
+      : [];
     if (helper && inner && ts.isCallExpression(node))
       return node.arguments.every((argument) => this.#isRepeatable(argument, scope))
         ? this.concatenatedField(helper, inner, depth + 1)

@@ -1,40 +1,33 @@
 /** Names the values of keys, so that equal names are equal values within one call, with its continuations and timers. */
 import { ts } from "ts-morph";
-import type { KeyTerm } from "../../../../decorators/plainService.ts";
+import { nodesOfKind, type KeyCode } from "../../../../decorators/keyCode.ts";
+import { codeOfTerm } from "../../../../decorators/keyTerm.ts";
 import { cached } from "../../../model/lookUp.ts";
+import type { ModuleExport } from "../../../model/plainVerdict.ts";
 import { baseOf, isAccess, isAssignment, isStatic } from "../../desugar/nodes.ts";
 import { isAssigned, unwrapped } from "../../syntax/references.ts";
 import { nodesIn, returnedBy } from "../../syntax/walk.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
+import { reachableFrom } from "../pointsTo/heap.ts";
 import { RANDOM_UUID } from "../pointsTo/library.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import { initializerOf, isCode } from "../serviceClass.ts";
+import { initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceParameter } from "../signatures.ts";
-import { parametersOf, scopeOf, takesAtMost, type Scope, type StateUse, type UseSearch } from "./uses.ts";
-
-export type SymbolicValue =
-  | { readonly kind: "path"; readonly path: readonly string[]; readonly type: ts.Type; readonly parameter: ts.Node }
-  | { readonly kind: "text"; readonly text: string }
-  | { readonly kind: "join"; readonly parts: readonly (string | KeyTerm)[] }
-  /** The key of the entry that a loop over a field has reached. */
-  | { readonly kind: "visited"; readonly loop: ts.Node }
-  | { readonly kind: "entry" | "pair"; readonly field: string; readonly keys: PossibleValues }
-  | {
-      readonly kind: "made";
-      readonly node: ts.ObjectLiteralExpression | ts.ArrayLiteralExpression | ts.NewExpression;
-      readonly scope: Scope;
-    }
-  /** A property of an entry, at any depth. */
-  | { readonly kind: "part"; readonly field: string }
-  /** `same` is the value that is being named, as in a recursive call. */
-  | { readonly kind: "drawn" | "nullish" | "same" | "unknown" };
-
-/** The value is one of these. */
-export type PossibleValues = readonly SymbolicValue[];
+import { stepsBefore, type AssigningStep } from "./reachingAssignments.ts";
+import {
+  areEqual,
+  join,
+  onlyValueOf,
+  termOf,
+  UNKNOWN,
+  type PossibleValues,
+  type SymbolicValue,
+} from "./symbolicValues.ts";
+import { elementAt, KeyTranslator, Untranslatable, withDefault, type TranslationContext } from "./translateKey.ts";
+import { encloses, parametersOf, scopeOf, takesAtMost, type Scope, type StateUse, type UseSearch } from "./uses.ts";
 
 const Kind = ts.SyntaxKind;
-const UNKNOWN: PossibleValues = [{ kind: "unknown" }];
 const DEFAULTING = new Set([
   Kind.QuestionQuestionToken,
   Kind.QuestionQuestionEqualsToken,
@@ -46,48 +39,38 @@ const LISTINGS = new Map<string, FieldIteration["yields"]>([
   ["values", "entry"],
   ["entries", "pair"],
 ]);
+const RANDOM_BYTES = "crypto:.randomBytes";
+/** The callbacks of these get an element of the receiver, which is the second argument for those in the group. */
+const VISITING = /^(?:forEach|map|filter|flatMap|some|every|find\w*|(reduce\w*))$/;
 /** The number of expressions that may be examined for one service. */
 const MOST_STEPS = 200_000;
-
-/** Returns the term by which a call can be routed. */
-export function routeTermOf(term: SymbolicValue): KeyTerm | undefined {
-  if (term.kind === "path") return isScalar(term.type) ? { path: term.path } : undefined;
-  return term.kind === "join" ? { join: term.parts } : undefined;
-}
-
-/** Prints the key that some terms all stand for. A thread owns every key that it draws, so those need no names. */
-export function printKey(terms: PossibleValues): string | undefined {
-  const names = new Set(
-    terms
-      .filter(({ kind }) => kind !== "same")
-      .map((term) => {
-        if (term.kind === "visited") return `visited ${String(term.loop.pos)}`;
-        const routed = routeTermOf(term);
-        return term.kind === "drawn" ? "drawn" : routed && JSON.stringify(routed);
-      }),
-  );
-  return names.size === 1 ? [...names][0] : undefined;
-}
 
 export interface FieldIteration {
   readonly field: string;
   /** The expression that reads the field. */
   readonly loop: ts.Node;
+  readonly scope: Scope;
   readonly yields: "key" | "entry" | "pair";
 }
 
-export class TermSearch {
+export class TermSearch implements TranslationContext {
   /** The parameters of the methods, by their scopes. */
   readonly roots = new Map<Scope, readonly ServiceParameter[]>();
   /** The uses in all methods and timers. */
   readonly uses: StateUse[] = [];
+  readonly imports = new Map<string, ModuleExport>();
+  /** The first reason why an expression has no code, or one that an export would remove. */
+  obstacle: Untranslatable | undefined;
   readonly #active = new Map<ts.Node, Set<Scope>>();
   readonly #assumed = new Set<string>();
   readonly #holding = new Map<string, boolean>();
   readonly #assignments = new Map<ts.Node, readonly ts.Node[]>();
   #steps = 0;
 
-  constructor(readonly search: UseSearch) {}
+  constructor(
+    readonly search: UseSearch,
+    readonly isData: TranslationContext["isData"],
+  ) {}
 
   termsOf(written: ts.Node, scope: Scope): PossibleValues {
     const node = unwrapped(written as ts.Expression);
@@ -95,21 +78,103 @@ export class TermSearch {
     if (active.has(scope)) return [{ kind: "same" }];
     if (this.#steps++ > MOST_STEPS) return UNKNOWN;
     active.add(scope);
-    const terms = this.#derive(node, scope);
+    const derived = this.#derive(node, scope);
+    const only = onlyValueOf(derived);
+    const isNamed = only !== undefined && only.kind !== "prefix";
+    const terms =
+      isNamed || derived.some(({ kind }) => kind === "same") ? derived : this.#compute(node, scope, derived);
     active.delete(scope);
-    return terms;
+    const isChanged = (term: SymbolicValue): boolean => term.kind === "computed" && this.#mayChange(node, term.origin);
+    return terms.some(isChanged) ? UNKNOWN : terms;
+  }
+
+  forgetObstacle(): void {
+    this.obstacle = undefined;
+  }
+
+  /** Names an expression by its code, or else returns `otherwise`. */
+  #compute(node: ts.Expression, scope: Scope, otherwise: PossibleValues): PossibleValues {
+    // The name of a property, as in `record.name`, is no expression.
+    if (ts.isPropertyAccessExpression(node.parent) && node.parent.name === node) return otherwise;
+    const code = this.#translate(node, scope);
+    return code === undefined ? otherwise : computed(code, node);
+  }
+
+  #translate(node: ts.Expression, scope: Scope): KeyCode | undefined {
+    try {
+      return new KeyTranslator(this, scope).translate(node);
+    } catch (error) {
+      if (!(error instanceof Untranslatable)) throw error;
+      if (this.obstacle === undefined || error.helper !== undefined) this.obstacle = error;
+      return undefined;
+    }
+  }
+
+  operandOf(node: ts.Expression, scope: Scope): KeyCode | undefined {
+    const values = this.termsOf(node, scope);
+    const value = onlyValueOf(values);
+    const origin = value?.kind === "path" ? value.parameter : value?.kind === "made" && value.node;
+    return origin && this.#mayChange(node, origin) ? undefined : this.#codeOf(values);
+  }
+
+  #codeOf(values: PossibleValues): KeyCode | undefined {
+    const value = values.some(({ kind }) => kind === "same") ? undefined : onlyValueOf(values);
+    if (value?.kind === "made") return this.#translate(value.node, value.scope);
+    if (value?.kind === "text") return ["literal", value.text];
+    if (value?.kind === "null") return ["literal", null];
+    if (value?.kind === "undefined") return ["literal"];
+    const term = value && termOf(value);
+    return term && codeOfTerm(term);
+  }
+
+  /** Tests whether other code than its origin may change the object that an expression yields, or a part of it. */
+  #mayChange(node: ts.Node, origin: ts.Node): boolean {
+    const { facts } = this.search;
+    if (node === origin || isScalar(facts.service.open.checker.getTypeAtLocation(node))) return false;
+    const objects = reachableFrom(facts.valuesOf(node));
+    const writes = facts
+      .effects("write", "call")
+      .filter((effect) => [...effect.objects].some((object) => objects.has(object)));
+    const own = writes.length === 0 || ts.isParameter(origin) ? [] : facts.codeRunBy(origin);
+    return writes.some((write) => !own.some((code) => encloses(code, write.node)));
+  }
+
+  #isArgumentChanged(parameter: ts.Node): boolean {
+    const writes = this.search.facts.effects("write", "call");
+    return writes.some(({ objects }) => [...objects].some(({ node }) => node === parameter));
+  }
+
+  /** Returns the code of a value that a pattern or a default takes apart, where no expression names it. */
+  #wholeCodeOf(values: PossibleValues): KeyCode | undefined {
+    const isChanged = values.some(
+      (value) => value.kind === "path" && !isScalar(value.type) && this.#isArgumentChanged(value.parameter),
+    );
+    return isChanged ? undefined : this.#codeOf(values);
+  }
+
+  #withDefault(
+    given: PossibleValues,
+    declaration: ts.ParameterDeclaration | ts.BindingElement,
+    scope: Scope,
+  ): PossibleValues {
+    if (declaration.initializer === undefined) return given;
+    const fallback = this.termsOf(declaration.initializer, scope);
+    if (onlyValueOf(given)?.kind === "undefined") return fallback;
+    const [first, second] = [this.#wholeCodeOf(given), this.operandOf(declaration.initializer, scope)];
+    if (first === undefined || second === undefined) return [...given, ...fallback];
+    return computed(withDefault(first, second), declaration, declaration.name.getText());
   }
 
   #derive(node: ts.Expression, scope: Scope): PossibleValues {
     const { search } = this;
     const next = (part: ts.Node): PossibleValues => this.termsOf(part, scope);
     if (ts.isStringLiteralLike(node)) return [{ kind: "text", text: node.text }];
-    if (node.kind === Kind.NullKeyword || (ts.isIdentifier(node) && node.text === "undefined"))
-      return [{ kind: "nullish" }];
+    if (node.kind === Kind.NullKeyword) return [{ kind: "null" }];
+    if (ts.isIdentifier(node) && node.text === "undefined") return [{ kind: "undefined" }];
     if (ts.isIdentifier(node)) {
       const isName = ts.isPropertyAccessExpression(node.parent) && node.parent.name === node;
       const declaration = isName ? undefined : search.declarationOf(node);
-      return declaration === undefined ? UNKNOWN : this.#variable(declaration, scope);
+      return declaration === undefined ? UNKNOWN : this.#variable(declaration, node, scope);
     }
     if (ts.isAwaitExpression(node)) return next(node.expression);
     if (ts.isConditionalExpression(node)) return [...next(node.whenTrue), ...next(node.whenFalse)];
@@ -123,10 +188,11 @@ export class TermSearch {
     if (ts.isBinaryExpression(node)) {
       const { kind } = node.operatorToken;
       if (kind === Kind.EqualsToken) return next(node.right);
-      if (DEFAULTING.has(kind)) return [...next(node.left), ...next(node.right)];
+      if (DEFAULTING.has(kind))
+        return [...next(node.left).filter(({ kind }) => kind !== "null" && kind !== "undefined"), ...next(node.right)];
       const sides = kind === Kind.PlusToken ? [next(node.left), next(node.right)] : [];
       const isText = (terms: PossibleValues): boolean =>
-        terms.every((term) => term.kind === "text" || term.kind === "join");
+        terms.every((term) => term.kind === "text" || term.kind === "join" || term.kind === "prefix");
       return sides.some(isText) ? join(sides) : UNKNOWN;
     }
     if (isAccess(node)) {
@@ -135,24 +201,33 @@ export class TermSearch {
         return ts.isElementAccessExpression(node)
           ? [{ kind: "entry", field, keys: next(node.argumentExpression) }]
           : UNKNOWN;
-      const terms = this.#property(next(node.expression), accessedName(node));
-      return ts.isOptionalChain(node) ? [...terms, { kind: "nullish" }] : terms;
+      const objects = next(node.expression);
+      // The translation of the whole access tests its effects, and takes no more of a setting than it needs.
+      if (objects.some(({ kind }) => kind === "computed")) return UNKNOWN;
+      const terms = this.#property(objects, accessedName(node));
+      return ts.isOptionalChain(node) ? [...terms, { kind: "undefined" }] : terms;
     }
     if (!ts.isCallExpression(node)) return UNKNOWN;
     const [callee, [first]] = [unwrapped(node.expression), node.arguments];
-    const field =
-      isAccess(callee) && /^get/.test(accessedName(callee) ?? "")
-        ? search.fieldOf(callee.expression, scope)
-        : undefined;
+    const code = search.calleeOf(node, scope);
+    const isGetting = code === undefined && isAccess(callee) && /^get/.test(accessedName(callee) ?? "");
+    const field = isGetting ? search.fieldOf(callee.expression, scope) : undefined;
     if (field !== undefined && first !== undefined) return [{ kind: "entry", field, keys: next(first) }];
     const name = search.facts.libraryNameOf(callee);
-    if (name === RANDOM_UUID) return [{ kind: "drawn" }];
+    const site = `${String(node.pos)} in ${String(scope.id)}`;
+    if (name === RANDOM_UUID) return computed(["drawn", site], node);
+    const size = name === RANDOM_BYTES && first && node.arguments.length === 1 && this.#numberOf(first);
+    if (typeof size === "number") return computed(["drawn", site, size], node);
     if (name === "String" && first !== undefined) return join([next(first)]);
     if (name === "Object.freeze" && first !== undefined) return next(first);
-    const code = search.calleeOf(node);
     const inner =
       code?.asteriskToken === undefined ? code && search.enter(code, node, node.arguments, scope, false) : undefined;
     return code && inner ? this.resultsOf(code, inner) : UNKNOWN;
+  }
+
+  #numberOf(node: ts.Expression): number | undefined {
+    const type = this.search.facts.service.open.checker.getTypeAtLocation(node);
+    return type.isNumberLiteral() ? type.value : undefined;
   }
 
   resultsOf(code: { readonly body: ts.ConciseBody }, scope: Scope): PossibleValues {
@@ -160,7 +235,7 @@ export class TermSearch {
     return results.length === 0 ? UNKNOWN : results.flatMap((result) => this.termsOf(result, scope));
   }
 
-  #variable(declaration: ts.Node, inner: Scope): PossibleValues {
+  #variable(declaration: ts.Node, mention: ts.Node, inner: Scope): PossibleValues {
     const scope = scopeOf(declaration, inner);
     const isVariable =
       ts.isVariableDeclaration(declaration) || ts.isParameter(declaration) || ts.isBindingElement(declaration);
@@ -170,7 +245,11 @@ export class TermSearch {
       const value = isConstant ? initializerOf(declaration) : undefined;
       return value && ts.isStringLiteralLike(value) ? [{ kind: "text", text: value.text }] : UNKNOWN;
     }
-    const assigned = (isConstant ? [] : this.#assignmentsTo(declaration)).flatMap((target) => {
+    const targets = isConstant ? [] : this.#assignmentsTo(declaration);
+    const steps = targets.length === 0 ? undefined : stepsBefore(mention, declaration, targets);
+    if (steps !== undefined)
+      return steps.reduce((before, step) => this.#after(step, before, scope), this.#initial(declaration, scope));
+    const assigned = targets.flatMap((target) => {
       const { parent } = target;
       const isPlain =
         isAssignment(parent) &&
@@ -178,7 +257,23 @@ export class TermSearch {
       // A local function has activations of its own, in which the value would have to be named.
       return isPlain && ownerOf(target) === ownerOf(declaration) ? this.termsOf(parent.right, scope) : UNKNOWN;
     });
-    return [...this.#initial(declaration, scope), ...assigned];
+    const all = [...this.#initial(declaration, scope), ...assigned];
+    // The variable may carry an element from one round of a loop into the next.
+    const mayCarry = (value: SymbolicValue): boolean => nodesOfKind(termOf(value), "element").length > 0;
+    return assigned.some(mayCarry) ? UNKNOWN : all;
+  }
+
+  /** Names the value of a variable after a statement that assigns it. */
+  #after({ assignment, condition }: AssigningStep, before: PossibleValues, scope: Scope): PossibleValues {
+    const [operator, value] = [assignment.operatorToken.getText().slice(0, -1), this.termsOf(assignment.right, scope)];
+    if (operator === "" && condition === undefined) return value;
+    const [old, right] = [this.#wholeCodeOf(before), this.operandOf(assignment.right, scope)];
+    const test = condition === undefined ? (["literal", true] as const) : this.operandOf(condition, scope);
+    const isChoice = operator === "" || DEFAULTING.has(assignment.operatorToken.kind);
+    const either = isChoice ? [...before, ...value] : UNKNOWN;
+    if (old === undefined || right === undefined || test === undefined || onlyValueOf(either)) return either;
+    const updated: KeyCode = operator === "" ? right : ["binary", operator, old, right];
+    return computed(["if", test, updated, old], assignment, assignment.left.getText());
   }
 
   #assignmentsTo(
@@ -202,20 +297,27 @@ export class TermSearch {
     const { initializer } = declaration;
     if (ts.isVariableDeclaration(declaration)) {
       const statement = declaration.parent.parent;
-      if (ts.isForOfStatement(statement)) return visitedBy(this.iterationOf(statement.expression, scope));
+      if (ts.isForOfStatement(statement)) return this.#elementOf(statement.expression, statement, scope);
       if (ts.isForInStatement(statement)) return visitedBy(this.iterationOf(statement.expression, scope, "key"));
       if (ts.isCatchClause(declaration.parent)) return UNKNOWN;
       return initializer ? this.termsOf(initializer, scope) : [];
     }
     if (declaration.dotDotDotToken !== undefined) return UNKNOWN;
-    const fallback = initializer ? this.termsOf(initializer, scope) : [];
     if (ts.isBindingElement(declaration)) {
       const pattern = declaration.parent;
       const whole = this.#initial(pattern.parent, scope);
       const name = ts.isObjectBindingPattern(pattern)
         ? nameOf(declaration.propertyName ?? declaration.name)
         : String(pattern.elements.indexOf(declaration));
-      return [...this.#property(whole, name), ...fallback];
+      const part = this.#property(whole, name);
+      const code = name === undefined || onlyValueOf(part) !== undefined ? undefined : this.#wholeCodeOf(whole);
+      if (code === undefined) return this.#withDefault(part, declaration, scope);
+      const [value] = whole;
+      const selected: KeyCode = ts.isObjectBindingPattern(pattern)
+        ? ["get", code, ["literal", name ?? ""]]
+        : elementAt(code, Number(name));
+      const origin = value?.kind === "computed" ? value.origin : declaration;
+      return this.#withDefault(computed(selected, origin, declaration.name.getText()), declaration, scope);
     }
     const code = declaration.parent;
     const index = parametersOf(code).indexOf(declaration);
@@ -224,11 +326,22 @@ export class TermSearch {
     const given: PossibleValues = root
       ? [{ kind: "path", path: [root.described.name], type: root.type, parameter: root.node }]
       : [];
-    const passed = scope.calls.flatMap((call) =>
-      call?.[index] ? this.termsOf(call[index].node, call[index].scope) : UNKNOWN,
-    );
+    const passed = scope.calls.flatMap((call): PossibleValues => {
+      if (call?.[index] !== undefined) return this.termsOf(call[index].node, call[index].scope);
+      // A bound function gets further arguments later.
+      const isComplete = call !== undefined && scope.calls.length === 1 && !isBound(scope.site);
+      return isComplete ? [{ kind: "undefined" }] : UNKNOWN;
+    });
     const all = [...given, ...passed];
-    return all.length === 0 ? UNKNOWN : [...all, ...fallback];
+    return all.length === 0 ? UNKNOWN : this.#withDefault(all, declaration, scope);
+  }
+
+  /** Names what a loop over a field or over a list has reached. */
+  #elementOf(source: ts.Expression, loop: ts.Node, scope: Scope): PossibleValues {
+    const iteration = this.iterationOf(source, scope);
+    const list = iteration === undefined ? this.operandOf(unwrapped(source), scope) : undefined;
+    if (list === undefined) return visitedBy(iteration);
+    return computed(["element", list, loop.pos], source, `an element of ${source.getText()}`);
   }
 
   /** Names a parameter of a function that is written as the argument of a call. */
@@ -238,7 +351,7 @@ export class TermSearch {
     const callee = unwrapped(call.expression);
     const [first] = call.arguments;
     const library = this.search.facts.libraryNameOf(callee);
-    if (library === "Array.from" && index === 0 && first) return visitedBy(this.iterationOf(first, scope));
+    if (library === "Array.from" && index === 0 && first) return this.#elementOf(first, call, scope);
     const passed = library === "setTimeout" || library === "setInterval" ? call.arguments[index + 2] : undefined;
     if (passed !== undefined && !call.arguments.some(ts.isSpreadElement)) return this.termsOf(passed, scope);
     if (!isAccess(callee) || first === undefined) return UNKNOWN;
@@ -250,8 +363,13 @@ export class TermSearch {
       const isKey = index === 1 || this.search.facts.keyed.get(field)?.kind === "Set";
       return visitedBy(this.iterationOf(callee.expression, scope, isKey ? "key" : "entry"));
     }
-    const isVisiting = index === 0 && first === code && /^(?:forEach|map|filter|flatMap)$/.test(name);
-    return isVisiting ? visitedBy(this.iterationOf(callee.expression, scope)) : UNKNOWN;
+    const visiting = first === code ? VISITING.exec(name) : null;
+    if (visiting === null || index !== (visiting[1] === undefined ? 0 : 1)) return UNKNOWN;
+    // The callback of a Map gets its values, and a method of the project may pass anything.
+    const type = this.search.facts.service.open.checker.getTypeAtLocation(callee.expression);
+    const isList = this.search.facts.service.open.checker.isArrayLikeType(type.getNonNullableType());
+    const elements = this.#elementOf(callee.expression, call, scope);
+    return isList || elements.every(({ kind }) => kind !== "computed") ? elements : UNKNOWN;
   }
 
   /** Recognises an expression that lists the entries of a field, or those that a filter selects. */
@@ -262,7 +380,7 @@ export class TermSearch {
     if (field !== undefined) {
       const isSet = search.facts.keyed.get(field)?.kind === "Set";
       if (isSet && yields === "pair") return undefined;
-      return { field, loop: node, yields: isSet ? "key" : (yields ?? "pair") };
+      return { field, loop: node, scope, yields: isSet ? "key" : (yields ?? "pair") };
     }
     if (yields !== undefined) return undefined;
     if (ts.isArrayLiteralExpression(node)) {
@@ -274,6 +392,11 @@ export class TermSearch {
     const callee = ts.isCallExpression(node) ? unwrapped(node.expression) : undefined;
     if (callee === undefined || !isAccess(callee) || !ts.isCallExpression(node)) return undefined;
     const [name = "", [first, second]] = [accessedName(callee), node.arguments];
+    const [helper, inner] = [search.calleeOf(node, scope), scope.entered.get(node)];
+    if (helper !== undefined) {
+      const result = helper.parameters.length === 0 ? onlyResultOf(helper) : undefined;
+      return result && inner?.calls.length === 1 ? this.iterationOf(result, inner) : undefined;
+    }
     const library = search.facts.libraryNameOf(callee);
     if (library === "Array.from") return first && second === undefined ? this.iterationOf(first, scope) : undefined;
     if ((name === "filter" && takesAtMost(first, 1)) || name === "toArray")
@@ -290,7 +413,8 @@ export class TermSearch {
   #propertyOf(object: SymbolicValue, name: string): PossibleValues {
     const { facts } = this.search;
     switch (object.kind) {
-      case "nullish":
+      case "null":
+      case "undefined":
         return [];
       case "part":
         return [object];
@@ -382,9 +506,8 @@ export class TermSearch {
     this.#assumed.add(claim);
     const holds = this.uses.every((use) => {
       if (use.kind !== "key" || use.field !== field || use.stored === undefined) return true;
-      const key = printKey(this.termsOf(use.key, use.scope));
       const stored = isCode(use.stored) ? this.resultsOf(use.stored, use.scope) : this.termsOf(use.stored, use.scope);
-      return key !== undefined && key === printKey(this.#property(stored, name));
+      return areEqual(this.termsOf(use.key, use.scope), this.#property(stored, name));
     });
     this.#assumed.delete(claim);
     for (const [node, scopes] of suspended) this.#active.set(node, scopes);
@@ -400,26 +523,22 @@ function visitedBy(iteration: FieldIteration | undefined): PossibleValues {
   return yields === "key" ? keys : [{ kind: yields, field, keys }];
 }
 
-function join(pieces: readonly (string | PossibleValues)[]): PossibleValues {
-  const parts: (string | KeyTerm)[] = [];
-  for (const piece of pieces) {
-    for (const part of typeof piece === "string" ? [piece] : partsOf(piece)) {
-      const last = parts.at(-1);
-      if (part === undefined) return UNKNOWN;
-      if (typeof part === "string" && typeof last === "string") parts[parts.length - 1] = last + part;
-      else if (part !== "") parts.push(part);
-    }
-  }
-  return parts.every((part) => typeof part === "string")
-    ? [{ kind: "text", text: parts.join("") }]
-    : [{ kind: "join", parts }];
+function computed(code: KeyCode, origin: ts.Node, source = origin.getText().replaceAll(/\s+/g, " ")): PossibleValues {
+  return [{ kind: "computed", code, source, origin }];
 }
 
-/** Lists what a value adds to a template. Undefined stands for a part that the router cannot compute. */
-function partsOf(terms: PossibleValues): readonly (string | KeyTerm | undefined)[] {
-  const [term] = terms;
-  const areEqual = printKey(terms) !== undefined && terms.every(({ kind }) => kind !== "same");
-  if (term === undefined || (terms.length > 1 && !areEqual)) return [undefined];
-  if (term.kind === "text") return [term.text];
-  return term.kind === "join" ? term.parts : [routeTermOf(term)];
+function isBound(site: ts.Node | undefined): boolean {
+  return (
+    site !== undefined &&
+    ts.isCallExpression(site) &&
+    isAccess(site.expression) &&
+    accessedName(site.expression) === "bind"
+  );
+}
+
+/** Returns the result of a function that does nothing else. */
+function onlyResultOf({ body, asteriskToken }: FunctionCode): ts.Expression | undefined {
+  if (!ts.isBlock(body)) return body;
+  const [only, other] = body.statements;
+  return only && !other && !asteriskToken && ts.isReturnStatement(only) ? only.expression : undefined;
 }

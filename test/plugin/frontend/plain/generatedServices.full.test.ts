@@ -7,7 +7,7 @@ import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { applyPlans } from "../../../../plugin/planner/applyPlans.ts";
-import { evaluateKey } from "../../../../runtime/threads/plain/describePlain.ts";
+import { ownerText } from "../../../../runtime/threads/plain/keyOwners.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { byTier } from "../../../support/tier.ts";
 import { METHODS, service } from "./generateService.ts";
@@ -70,7 +70,7 @@ function callRouted(threads: readonly ReturnType<typeof start>[], route: PlainRo
     return result;
   };
   const [, a, b, n, m] = call;
-  if (route.kind === "key") return threadAt(evaluateKey(route.key, { a, b, n, m }).charCodeAt(0)).call(call);
+  if (route.kind === "key") return threadAt(ownerText(route, { values: { a, b, n, m } }).charCodeAt(0)).call(call);
   if (route.kind === "any") return threadAt(time).call(call);
   if (route.kind === "each") return void threads.map((thread) => thread.call(call));
   if (route.kind === "concatenate")

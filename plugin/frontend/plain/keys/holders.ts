@@ -1,0 +1,238 @@
+/**
+ * Finds the keyed collections of a service, in its own fields and in those of its helper objects.
+ *
+ *     class Repository<T> { readonly #rows = new Map<string, T>(); }
+ *     @Service() class Shop { private readonly users = new Repository<User>(); }
+ *
+ * The service and `users` are *holders*, and `users.#rows` is keyed. A path names one object on each thread, because each
+ * step is a field that gets one value from one `new` while the service is constructed. An instance of a subclass of Map or
+ * Set is both a holder and keyed.
+ */
+import { ts } from "ts-morph";
+import { cached } from "../../../model/lookUp.ts";
+import { baseOf, isAccess, isAssignment, isErased, isStatic } from "../../desugar/nodes.ts";
+import { unwrapped } from "../../syntax/references.ts";
+import { nodesIn } from "../../syntax/walk.ts";
+import type { ServiceFacts } from "../facts.ts";
+import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
+import { ELEMENTS, type AbstractObject, type SideEffect } from "../pointsTo/heap.ts";
+import { ownerOf } from "../pointsTo/variables.ts";
+
+export interface KeyedCollection {
+  readonly kind: "Map" | "Set" | "record";
+  /** The expression that creates it. */
+  readonly value: ts.Node;
+}
+
+export interface Holder {
+  /** Empty for the service. */
+  readonly path: string;
+  /** The expression that creates it, or the class of the service. */
+  readonly node: ts.Node;
+  /** Its class, followed by the bases in the project. */
+  readonly classes: readonly ts.ClassDeclaration[];
+  /** The declarations of each member, the most derived first. */
+  readonly members: ReadonlyMap<string, readonly ts.NamedDeclaration[]>;
+  /** For a field that leads to keyed state, the path of its value. Several fields may share a holder. */
+  readonly fields: Map<string, string>;
+  /** The parameters of its constructor that receive a holder, with the path of that. */
+  readonly given: Map<ts.Node, string>;
+}
+
+export interface StateLayout {
+  readonly holders: ReadonlyMap<string, Holder>;
+  readonly keyed: ReadonlyMap<string, KeyedCollection>;
+}
+
+/** With one of these, a loop over a subclass would not list its entries. */
+const LISTING_MEMBERS = ["size", "keys", "values", "entries", "forEach", "clear", "@@"];
+
+export function pathIn({ path }: Pick<Holder, "path">, name: string): string {
+  return path === "" ? name : `${path}.${name}`;
+}
+
+export function findStateLayout(facts: ServiceFacts): StateLayout {
+  const nested = new LayoutSearch(facts, true);
+  return nested.listsAllInstances() ? nested : new LayoutSearch(facts, false);
+}
+
+class LayoutSearch implements StateLayout {
+  readonly holders = new Map<string, Holder>();
+  readonly keyed = new Map<string, KeyedCollection>();
+  readonly #active = new Set<ts.Node>();
+
+  constructor(
+    private readonly facts: ServiceFacts,
+    private readonly entersHelpers: boolean,
+  ) {
+    const { node, classes, members } = facts.service;
+    const service: Holder = { path: "", node, classes, members, fields: new Map(), given: new Map() };
+    this.holders.set("", service);
+    this.#addFields(service);
+  }
+
+  /**
+   * The analysis has one object for all collections that a `new` makes during the construction. Changes of that object count
+   * as keyed, so it must not also stand for the collection of an instance that no path names.
+   */
+  listsAllInstances(): boolean {
+    const holders = [...this.holders.values()];
+    const { classes } = this.facts.pointsTo;
+    return [...holders, ...this.keyed.values()].every((place) => {
+      const member = ownerOf("value" in place ? place.value : place.node);
+      if (!ts.isClassElement(member)) return true;
+      const frames = [...(classes.get(member.parent) ?? [])].flatMap(({ scope }) => [
+        ...(scope?.children.get(member)?.values() ?? []),
+      ]);
+      return frames
+        .filter(({ phase }) => phase === "construct")
+        .flatMap(({ cells }) => [...(cells.get("this")?.values ?? [])])
+        .every((instance) => holders.some(({ node }) => node === instance.node));
+    });
+  }
+
+  #addFields(holder: Holder): void {
+    const values = [...holder.members.keys()].flatMap((name) => {
+      const value = name.includes(".") ? undefined : this.#valueOf(holder, name);
+      return value === undefined ? [] : [{ name, value }];
+    });
+    // A constructor may pass on the helpers of all initializers, and those that it has assigned before.
+    const orderOf = ({ value }: (typeof values)[number]): number =>
+      ts.isParameter(value) || ts.isPropertyDeclaration(ownerOf(value)) ? 0 : value.pos;
+    for (const { name, value } of values.toSorted((a, b) => orderOf(a) - orderOf(b))) {
+      const path = this.#sharedBy(holder, value) ?? this.#add(holder, name, value);
+      if (path !== undefined) holder.fields.set(name, path);
+    }
+  }
+
+  /** Returns the expression or the parameter from which a field gets its only value. */
+  #valueOf({ node, classes, members }: Holder, name: string): ts.Node | undefined {
+    const [declaration, other] = members.get(name) ?? [];
+    if (declaration === undefined || other !== undefined) return undefined;
+    if (!ts.isPropertyDeclaration(declaration) && !ts.isParameter(declaration)) return undefined;
+    const assigned = this.#writesTo(node, "construct")
+      .filter((effect) => effect.name === name)
+      .map(({ node: { parent } }) => (isAssignment(parent) ? parent.right : undefined));
+    const initial = ts.isParameter(declaration) ? declaration : declaration.initializer;
+    const [value, ...others] = [...(initial ? [initial] : []), ...assigned];
+    const owner = value && ownerOf(value);
+    const isOwn = node === this.facts.service.node || classes.some((known) => known === owner?.parent);
+    if (value === undefined || others.length > 0 || !isOwn) return undefined;
+    return ts.isParameter(value) ? value : unwrapped(value);
+  }
+
+  #writesTo(creator: ts.Node, phase: "construct" | "call"): readonly SideEffect[] {
+    const isMade = (object: AbstractObject): boolean =>
+      object.node === creator && object.phase === "construct" && object.kind !== "function";
+    return this.facts.effects("write", phase).filter(({ objects }) => [...objects].some(isMade));
+  }
+
+  /** Returns the path of the holder that an expression of a constructor names. */
+  #sharedBy(holder: Holder, value: ts.Node): string | undefined {
+    const isOfThis = isAccess(value) && value.expression.kind === ts.SyntaxKind.ThisKeyword;
+    const meaning = ts.isIdentifier(value) ? this.facts.pointsTo.variables.meaningOf(value) : value;
+    const ofParameter = typeof meaning === "object" ? holder.given.get(meaning) : undefined;
+    const path = isOfThis ? holder.fields.get(accessedName(value) ?? "") : ofParameter;
+    return path !== undefined && this.holders.has(path) ? path : undefined;
+  }
+
+  #add(holder: Holder, name: string, value: ts.Node): string | undefined {
+    const path = pathIn(holder, name);
+    const kind = this.#emptyCollection(value);
+    if (kind === undefined)
+      return this.entersHelpers && ts.isNewExpression(value) && this.#addHelper(holder, path, value) ? path : undefined;
+    // A collection that no call changes is a setting.
+    if (this.#writesTo(value, "call").length === 0 || this.#writesTo(value, "construct").length > 0) return undefined;
+    this.keyed.set(path, { kind, value });
+    return path;
+  }
+
+  #addHelper(creator: Holder, path: string, node: ts.NewExpression): boolean {
+    const { classes, base } = this.#lineageOf(node.expression);
+    const [own] = classes;
+    const kind = base && this.facts.libraryNameOf(base);
+    const isCollection = kind === "Map" || kind === "Set";
+    if (own === undefined || this.#active.has(own) || (base !== undefined && !isCollection)) return false;
+    const helper: Holder = { path, node, classes, members: membersOf(classes), fields: new Map(), given: new Map() };
+    const operands = node.arguments?.some(ts.isSpreadElement) === false ? node.arguments : [];
+    for (const [index, parameter] of (constructorsOf(classes)[0]?.parameters ?? []).entries()) {
+      const operand = operands[index];
+      const given = operand && ts.isIdentifier(parameter.name) && this.#sharedBy(creator, unwrapped(operand));
+      if (typeof given === "string" && parameter.dotDotDotToken === undefined) helper.given.set(parameter, given);
+    }
+    if (isCollection && !this.#isKeyedSubclass(helper, node)) return false;
+    this.#active.add(own);
+    this.#addFields(helper);
+    this.#active.delete(own);
+    if (isCollection) this.keyed.set(path, { kind, value: node });
+    if (isCollection || helper.fields.size > 0) this.holders.set(path, helper);
+    return this.holders.has(path);
+  }
+
+  /** It must begin empty, and calls must change its entries and none of its fields. */
+  #isKeyedSubclass({ classes, members }: Holder, node: ts.NewExpression): boolean {
+    const constructors = constructorsOf(classes);
+    const given: readonly ts.Node[] = node.arguments ?? [];
+    const last = constructors.at(-1);
+    const delegation = nodesIn(last ?? node)
+      .filter(ts.isCallExpression)
+      .find(({ expression }) => expression.kind === ts.SyntaxKind.SuperKeyword);
+    const [content] = last === undefined ? given : (delegation?.arguments ?? []);
+    const meaning = content && ts.isIdentifier(content) && this.facts.pointsTo.variables.meaningOf(content);
+    const omitted = constructors.length === 1 && !given.some(ts.isSpreadElement) ? last?.parameters : undefined;
+    const isEmpty =
+      content === undefined ||
+      omitted?.slice(given.length).some((parameter) => parameter === meaning && !parameter.initializer) === true;
+    const changes = this.#writesTo(node, "call");
+    return (
+      isEmpty &&
+      changes.length > 0 &&
+      changes.every(({ name }) => name === ELEMENTS) &&
+      this.#writesTo(node, "construct").every(({ name }) => name !== ELEMENTS) &&
+      !LISTING_MEMBERS.some((name) => members.has(name))
+    );
+  }
+
+  /** `base` is the first class that the project does not declare. */
+  #lineageOf(name: ts.Expression): { classes: readonly ts.ClassDeclaration[]; base: ts.Expression | undefined } {
+    const classes: ts.ClassDeclaration[] = [];
+    let base: ts.Expression | undefined = name;
+    while (base !== undefined && ts.isIdentifier(base)) {
+      const meaning = this.facts.pointsTo.variables.meaningOf(base);
+      if (typeof meaning !== "object" || !ts.isClassDeclaration(meaning) || classes.includes(meaning)) break;
+      classes.push(meaning);
+      base = baseOf(meaning);
+    }
+    return { classes, base };
+  }
+
+  #emptyCollection(value: ts.Node): KeyedCollection["kind"] | undefined {
+    const { facts } = this;
+    if (ts.isObjectLiteralExpression(value)) return value.properties.length === 0 ? "record" : undefined;
+    if (ts.isNewExpression(value) && (value.arguments ?? []).length === 0) {
+      const name = facts.libraryNameOf(value.expression);
+      return name === "Map" || name === "Set" ? name : undefined;
+    }
+    const isBare =
+      ts.isCallExpression(value) &&
+      value.arguments.length === 1 &&
+      value.arguments[0]?.kind === ts.SyntaxKind.NullKeyword;
+    return isBare && facts.libraryNameOf(value.expression) === "Object.create" ? "record" : undefined;
+  }
+}
+
+function constructorsOf(classes: readonly ts.ClassDeclaration[]): readonly ts.ConstructorDeclaration[] {
+  return classes.flatMap(({ members }) => members.filter(ts.isConstructorDeclaration).filter(({ body }) => body));
+}
+
+function membersOf(classes: readonly ts.ClassDeclaration[]): Holder["members"] {
+  const members = new Map<string, ts.NamedDeclaration[]>();
+  for (const member of classes.flatMap((owner) => owner.members.filter((own) => !isErased(own) && !isStatic(own)))) {
+    const declared = ts.isConstructorDeclaration(member)
+      ? member.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, member))
+      : [member];
+    for (const candidate of declared)
+      if (candidate.name) cached(members, nameOf(candidate.name) ?? "", () => []).push(candidate);
+  }
+  return members;
+}

@@ -1,0 +1,71 @@
+import { service, stop, type RunningService } from "riven/runtime";
+import { Accounts } from "./keys/accounts.ts";
+
+const NAMES = ["ada", "bob", "cy", "dee", "eve", "fay", "gus", "hal"];
+const OPTIONS = { secret: "pepper" };
+
+/** Makes all calls of a script without waiting, and compares their outcomes with those of the class. */
+async function expectSameOutcomes<Target>(
+  [plain, running]: readonly [Target, Target],
+  script: (target: Target) => readonly (() => unknown)[],
+): Promise<void> {
+  const outcomesOf = (target: Target): Promise<unknown[]> =>
+    Promise.all(script(target).map((call) => Promise.try(call).catch((error: unknown) => String(error))));
+  expect(await outcomesOf(running)).toEqual(await outcomesOf(plain));
+}
+
+describe("computed keys and helper objects", () => {
+  type Target = Accounts | RunningService<Accounts>;
+  let running: RunningService<Accounts>;
+  let plain: Accounts;
+
+  beforeAll(async () => {
+    running = await service(Accounts, { args: [OPTIONS], threads: 3, log: () => undefined });
+    plain = new Accounts(OPTIONS);
+  });
+
+  afterAll(() => stop(running));
+
+  it("finds one entry of a repository under all spellings of its key", () =>
+    expectSameOutcomes<Target>([plain, running], (target) => [
+      ...NAMES.map((name) => () => target.register(` ${name}@Example.org`, name)),
+      ...NAMES.map((name) => () => target.register(`${name.toUpperCase()}@example.org `, "another")),
+      () => target.namesOf(["EVE@example.org", "nobody", "ada@example.org"]),
+      () => target.emails(),
+      () => target.countUsers(),
+    ]));
+
+  it("evaluates functions, patterns, settings and constants, for a subclass of Map", () =>
+    expectSameOutcomes<Target>([plain, running], (target) => [
+      ...[...NAMES, ...NAMES].flatMap((name, index) => [
+        () => target.hitShard(name + String(index)),
+        () => target.hitHost(index % 3 === 0 ? name : `https://${name}/${String(index)}`),
+        () => target.hitPair(index % 3 === 0 ? { from: name } : { from: "all", to: name }),
+        () => target.hitSigned(name),
+      ]),
+      () => target.mostHit(),
+    ]));
+
+  it("rejects with the method's error if the key's expression throws", () =>
+    expectSameOutcomes<Target>([plain, running], (target) => [
+      () => target.hitEncoded("%"),
+      () => target.hitEncoded("%41"),
+      () => target.hitEncoded("A"),
+    ]));
+
+  it("keeps a tenant with its documents, also if names hold the separator", () =>
+    expectSameOutcomes<Target>([plain, running], (target) =>
+      NAMES.flatMap((name) => [
+        () => target.save(name, "a/b", "first"),
+        () => target.save(`${name}/a`, "b", "second"),
+        () => target.save(name, "c", "third"),
+        () => target.read(`${name}/a/b`),
+      ]),
+    ));
+
+  it("finds the entries under keys that it has computed from drawn values", async () => {
+    const tokens = await Promise.all(NAMES.flatMap((name) => [running.logIn(name), running.invite(name)]));
+    const names = await Promise.all(tokens.map((token) => running.whoIs(token)));
+    expect(names).toEqual(NAMES.flatMap((name) => [name, name]));
+  });
+});

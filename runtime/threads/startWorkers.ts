@@ -23,6 +23,8 @@ export interface WorkersStart
   readonly data: DataDirectory | undefined;
   /** The application's objects in the arguments of the constructors. */
   readonly given: readonly Part[];
+  /** Gets the description of the first worker, once all agree. */
+  readonly onOpen?: (description: WorkerDescription) => void;
 }
 
 /** @throws Error when the number is invalid, or this is one of Riven's own workers. */
@@ -40,7 +42,7 @@ export function countThreads(threads: number | true = true): number {
 
 /** @param connect Creates the main thread's end of the links, before any worker sends. */
 export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
-  { version, constants, frozenRoles, data, given, ...options }: WorkersStart,
+  { version, constants, frozenRoles, data, given, onOpen, ...options }: WorkersStart,
   connect: (workers: Workers, backlogs: Backlogs) => End,
 ): Promise<End> {
   // The workers load the modules anew, so they would miss `LIMITS.perUser = 5` here, or a replaced method.
@@ -58,7 +60,9 @@ export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
     end = connect(workers, backlogs);
     const reports = await workers.command("inspect");
     data?.claim(new Map(reports.flatMap((ofWorker) => [...ofWorker])));
-    requireAgreement(workers.name, version, ownValues, await workers.command("open"));
+    const descriptions = await workers.command("open");
+    requireAgreement(workers.name, version, ownValues, descriptions);
+    onOpen?.(descriptions[0] as WorkerDescription);
     watch.keep();
     data?.recordLogs();
     await workers.command("start");

@@ -55,6 +55,8 @@ export interface WorkerDescription {
   /** The digests of the constants, and of the initial state of its nodes. */
   readonly values: readonly StartingValue[];
   readonly builtIns: readonly StartingValue[];
+  /** The settings from which the caller of a plain service computes keys. */
+  readonly keySettings?: Uint8Array | undefined;
 }
 
 /** The result of each command. A worker answers them in order. */

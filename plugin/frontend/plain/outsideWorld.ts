@@ -57,7 +57,7 @@ export function foreignUses(facts: ServiceFacts, { forwarded, opaque }: TopLevel
 export function checkPromise(facts: ServiceFacts, unread: readonly Unread[], refusals: Refusals): readonly string[] {
   const { options, role } = facts.service;
   const all = distinctBy(unread, ({ what }) => what);
-  const [field] = facts.keyed.keys();
+  const [field] = facts.holders.get("")?.fields.keys() ?? [];
   const names = all.map(({ what }) => what);
   const list = new Intl.ListFormat("en-GB").format(names);
   if (!options.has("isolated") && all[0] !== undefined)

@@ -128,7 +128,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },
     ...(isWhole && { isWhole }),
     keyed: isWhole ? [] : [...facts.keyed.keys()],
-    ...(routes?.drawsKeys === true && { drawsKeys: true }),
+    ...routes?.describeKeys(),
     parameters: parameters.ofConstructor.map(({ described }) => described),
     ...ofConstructor,
     methods,

@@ -28,16 +28,19 @@ export function changedFields(facts: ServiceFacts): ReadonlyMap<string, ts.Node>
   };
   const others = [...facts.service.members.keys()].filter((name) => !facts.keyed.has(name));
   const held = others.map(
-    (name) => [name, reachableFrom(facts.fieldValues(name), (object) => !facts.isService(object))] as const,
+    (name) =>
+      [
+        name,
+        reachableFrom(facts.fieldValues(name), (object) => !facts.isService(object) && !facts.isKeyed(object)),
+      ] as const,
   );
-  const keyed = new Set([...facts.keyed.values()].map(({ value }) => value));
   const holderOf = (object: AbstractObject): string | undefined => held.find(([, objects]) => objects.has(object))?.[0];
   const caches = cachesOf(facts);
   for (const effect of facts.effects("write", "call", "pure", "outside"))
     for (const object of effect.objects) {
       const { node, name = "this" } = effect;
       const isShared = object.phase === "construct" || (object.phase === "pure" && holderOf(object) !== undefined);
-      if (!isShared || keyed.has(object.node) || caches.isHidden(effect, object)) continue;
+      if (!isShared || facts.isKeyed(object) || caches.isHidden(effect, object)) continue;
       if (!facts.isService(object)) add(holderOf(object) ?? "constructor", node);
       // The search for uses reports what happens to a keyed field, and to the base class.
       else if (!facts.keyed.has(name) && isAccess(node)) add(name, node);

@@ -51,7 +51,11 @@ export async function runPlain(service: PlainService): Promise<void> {
   const thread = assemble(control, description, recorded);
   thread.queue.open(thread.runner, openLookahead(thread));
   if (service.isWhole === true) control.warnOfIdlePredictors(name, role);
-  control.serve({ version, values: digestsOfConstants(constants), builtIns: describeBuiltIns() }, actionsOf(thread));
+  const keySettings = description.keyInputs.pack();
+  control.serve(
+    { version, values: digestsOfConstants(constants), builtIns: describeBuiltIns(), keySettings },
+    actionsOf(thread),
+  );
 }
 
 /** @param recorded The inputs of the first thread's constructor. */

@@ -1,5 +1,6 @@
 /** Starts a service that runs plain. It has no host, and the application needs no client. */
-import type { KeyTerm, PlainService } from "../../../decorators/plainService.ts";
+import { printTerm } from "../../../decorators/keyTerm.ts";
+import type { PlainService } from "../../../decorators/plainService.ts";
 import type { Lifetime } from "../../client/serviceHandle.ts";
 import type { DataDirectory } from "../../parts/durable/durability/dataDirectory.ts";
 import { partsOfArguments } from "../../state/constants/argumentParts.ts";
@@ -11,7 +12,7 @@ import { sendingHandles } from "../sendArguments.ts";
 import { methodsOf } from "../serviceMethods.ts";
 import { keepObjects, type ServiceStart, type StartedService } from "../serviceStart.ts";
 import { startWorkers } from "../startWorkers.ts";
-import type { PlainData } from "../workerProtocol.ts";
+import type { PlainData, WorkerDescription } from "../workerProtocol.ts";
 import { ApplicationEnd } from "./applicationEnd.ts";
 import { describePlain } from "./describePlain.ts";
 import { holdDirectory } from "./holdDirectory.ts";
@@ -36,11 +37,12 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
   const data = await holdDirectory(start, description);
   const given = partsOfArguments(start.args ?? [], service.parameters, service.unusedArguments);
   const settings = { program, count, threads, log, system, data, version, constants, given, frozenRoles: [{ role }] };
+  const onOpen = ({ keySettings }: WorkerDescription): void => description.keyInputs.receive(keySettings, log);
   let end: ApplicationEnd;
   try {
     // The listeners of the threads would keep the context of the request that has started them.
     end = await inEmptyContext(() =>
-      startWorkers(settings, (workers, backlogs) => new ApplicationEnd(options, workers, backlogs)),
+      startWorkers({ ...settings, onOpen }, (workers, backlogs) => new ApplicationEnd(options, workers, backlogs)),
     );
   } catch (error) {
     data?.release();
@@ -53,7 +55,7 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
     const send = sendingHandles(method, parameters, contextOf(method), end.callOf(described), spansKeys ? count : 1);
     return copies.guard(method, send);
   });
-  const keys = description.methods.flatMap(({ route }) => (route.kind === "key" ? printKey(route.key) : []));
+  const keys = description.methods.flatMap(({ route }) => (route.kind === "key" ? printTerm(route.key) : []));
   const lifetime = lifetimeOf(end, data, log);
   return { methods, lifetime, emitter, partitions: count, keys: service.isWhole === true ? undefined : keys };
 }
@@ -80,9 +82,4 @@ function lifetimeOf(end: ApplicationEnd, data: DataDirectory | undefined, log: L
   };
   let stopping: Promise<void> | undefined;
   return { stop: () => (stopping ??= stop()), stopped };
-}
-
-function printKey(term: KeyTerm): string {
-  if ("path" in term) return term.path.join(".");
-  return `\`${term.join.map((part) => (typeof part === "string" ? part : `\${${printKey(part)}}`)).join("")}\``;
 }

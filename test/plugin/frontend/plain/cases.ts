@@ -99,7 +99,7 @@ export const KEYS: Cases = {
     expected: "RVN303",
     members: withBody("this.counts.set(a, 1); setTimeout(() => this.counts.delete(b));"),
   },
-  "a key that is assigned": { expected: "RVN305", members: withBody("if (b) a = b; this.counts.set(a, 1);") },
+  "a key that is assigned": { expected: "id, a", members: withBody("if (b) a = b; this.counts.set(a, 1);") },
   "a key that a closure assigns": {
     expected: "RVN305",
     members: withBody("let key = a; [b].forEach((one) => { key = one; }); this.counts.set(key, 1);"),
@@ -109,7 +109,7 @@ export const KEYS: Cases = {
     members: `${withBody("this.up(a);")} private up(key: string): void { this.counts.set(key, 1); if (key.length < 9) this.up(key + "/"); }`,
   },
   "a key with a default": {
-    expected: "RVN305",
+    expected: "id",
     members: `${COUNTS} @Ask() hit(id = "all"): void { this.counts.set(id, 1); }`,
   },
   "a path that is changed through an alias": {
@@ -155,7 +155,7 @@ export const KEYS: Cases = {
   "a service that passes itself": {
     expected: "RVN315",
     module: 'function visit(service: { put(id: string, n: number): void }): void { service.put("x", 1); }',
-    members: withBody("visit(this);"),
+    members: withBody("[this].forEach(visit);"),
   },
 };
 
@@ -167,7 +167,7 @@ export const SPANNING: Cases = {
     members: withBody("return [...this.counts].sort((x, y) => y[1] - x[1]).slice(0, 10);"),
   },
   "a read of two keys": {
-    expected: "id, (gather counts entries)",
+    expected: "id, (gather counts entries [a] [b])",
     members: withBody("return this.counts.get(a) === this.counts.get(b);"),
   },
   "a list with positions": {

@@ -1,7 +1,8 @@
 /** Proves many services as one project, because opening a project takes longer than all of their proofs. */
 import { rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import type { KeyTerm, PlainRoute } from "../../../../decorators/plainService.ts";
+import type { KeyTerm } from "../../../../decorators/keyTerm.ts";
+import type { PlainRoute } from "../../../../decorators/plainService.ts";
 import { provePlain, type PlainVerdict } from "../../../../plugin/frontend/plain/provePlain.ts";
 import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
@@ -24,13 +25,15 @@ export function proveAll(files: { readonly [path: string]: string }): ReadonlyMa
 
 function printKey(term: string | KeyTerm): string {
   if (typeof term === "string") return `'${term}'`;
+  if ("code" in term) return term.source;
   return "path" in term ? term.path.join(".") : term.join.map(printKey).join("+");
 }
 
 function printRoute(route: PlainRoute): string {
-  if (route.kind === "key") return printKey(route.key);
+  if (route.kind === "key") return printKey(route.key) + (route.segment ? ` split by ${route.segment.separator}` : "");
   if (route.kind !== "gather") return `(${route.kind})`;
-  return `(gather ${Object.entries(route.fields).flat().join(" ")})`;
+  const named = Object.values(route.only ?? {}).flatMap((keys) => keys.map((key) => `[${printKey(key)}]`));
+  return `(gather ${[...Object.entries(route.fields).flat(), ...named].join(" ")})`;
 }
 
 /** Prints the route of each method, or the codes of a refusal. */

@@ -21,7 +21,7 @@ import type { Rewrite } from "../../plugin/model/component.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { UNORDERED } from "../../plugin/model/requestedPlan.ts";
 import { OUTPUT_FOLDER } from "../../plugin/generateOutput.ts";
-import { compileInAnyOrder, refusesReordering } from "../support/compileInAnyOrder.ts";
+import { refusesReordering } from "../support/compileInAnyOrder.ts";
 import { applyPlans } from "../../plugin/planner/applyPlans.ts";
 import { inferRewrites, type RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { verifySystem, type Coverage, type Verification } from "../../tools/verify/index.ts";
@@ -31,6 +31,7 @@ import { ModulesInMemory } from "./inMemory.ts";
 import { printPlan, type FuzzedPlan } from "./plans.ts";
 import { printProtocol } from "./printProtocol.ts";
 import type { ProtocolTree } from "./protocolTree.ts";
+import { compileGenerated } from "./compileGenerated.ts";
 
 export type FailureKind =
   /** The static checker accepts a rewrite that the verifier refutes, so one of them is wrong. */
@@ -126,7 +127,7 @@ function emit(
 
 /** Runs the whole pipeline, as `riven build` does. */
 export function compilePlan(tree: ProtocolTree, plan: FuzzedPlan): Compiled {
-  const result = compileInAnyOrder(
+  const result = compileGenerated(
     openInMemory({
       "protocol.ts": printProtocol(tree)["protocol.ts"],
       [PLAN_FILE]: printPlan(plan, columnsOf(tree)),
@@ -149,7 +150,7 @@ export function exploreText(text: string): {
   readonly errors: readonly Diagnostic[];
   readonly exploration: readonly RoleRewrites[];
 } {
-  const result = compileInAnyOrder(openInMemory({ "protocol.ts": text }), { explore: true, emit: false });
+  const result = compileGenerated(openInMemory({ "protocol.ts": text }), { explore: true, emit: false });
   return { errors: result.diagnostics.filter(isError), exploration: result.exploration };
 }
 

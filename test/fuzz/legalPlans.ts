@@ -5,12 +5,12 @@ import { parseArgs } from "node:util";
 import { openInMemory } from "../support/openInMemory.ts";
 import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import type { CompileResult } from "../../plugin/compileResult.ts";
-import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
 import { Random } from "./generate/random.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";
+import { compileGenerated } from "./compileGenerated.ts";
 
 const DEFAULT_FOLDERS = ["samples/voting", "samples/twopc"];
 
@@ -37,7 +37,7 @@ function tryFolder(folder: string, plans: number, runs: number, seed: number): b
       .map((name) => [name, readFileSync(join(folder, name), "utf8")]),
   );
   const { "run.ts": run, ...sources } = files;
-  const explored = compileInAnyOrder(openInMemory(sources), { explore: true, emit: false });
+  const explored = compileGenerated(openInMemory(sources), { explore: true, emit: false });
   const [error] = errorsOf(explored);
   if (error !== undefined || run === undefined) {
     print(`${folder}: ${error ?? "there is no run.ts"}`);
@@ -50,7 +50,7 @@ function tryFolder(folder: string, plans: number, runs: number, seed: number): b
 }
 
 function tryPlan(files: Sources, sources: Sources, plan: string, runs: number): boolean {
-  const compiled = compileInAnyOrder(openInMemory({ ...sources, [PLAN_FILE]: plan }));
+  const compiled = compileGenerated(openInMemory({ ...sources, [PLAN_FILE]: plan }));
   const shown = plan.slice(plan.indexOf("export default")).replace(/\s+/g, " ").trim();
   const [refusal] = errorsOf(compiled);
   if (refusal !== undefined) {

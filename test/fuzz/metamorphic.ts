@@ -1,11 +1,11 @@
 /** Metamorphic tests: edits that preserve a protocol's behaviour must not change which rewrites are legal. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
 import { openInMemory } from "../support/openInMemory.ts";
-import { compileInAnyOrder } from "../support/compileInAnyOrder.ts";
 import { columnsOf, exploreText } from "./examine.ts";
 import { optionsOf, printPlan, type Option } from "./plans.ts";
 import { printProtocol, type ProtocolFiles } from "./printProtocol.ts";
 import type { Handler, ProtocolTree, Role } from "./protocolTree.ts";
+import { compileGenerated } from "./compileGenerated.ts";
 
 interface Variation {
   readonly name: string;
@@ -93,7 +93,7 @@ function isAccepted(files: ProtocolFiles, { option }: Listed, columns: readonly 
   const into = component.by === undefined ? {} : { into: 2 };
   const plan = printPlan({ roles: [{ role, components: [{ ...component, ...into }] }] }, columns);
   const open = openInMemory({ "protocol.ts": files["protocol.ts"], "riven.plan.ts": plan });
-  return compileInAnyOrder(open, { emit: false }).diagnostics.every(({ severity }) => severity !== "error");
+  return compileGenerated(open, { emit: false }).diagnostics.every(({ severity }) => severity !== "error");
 }
 
 function renamed(tree: ProtocolTree): ProtocolFiles {

@@ -1,5 +1,6 @@
 /** Every plan that the optimizer finds for a generated protocol must pass the static checker and the verifier. */
 import { openInMemory } from "../support/openInMemory.ts";
+import { isError } from "../../plugin/diagnostics/diagnostic.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import type { SystemDefinition } from "../../runtime/index.ts";
 import { Stalled } from "../../tools/performance/measure/steadyRun.ts";
@@ -18,6 +19,9 @@ async function planAndVerify(seed: number): Promise<keyof typeof outcomes> {
   const tree = generateProtocol(seed);
   if (new Workbench(tree).errors.length > 0) return "invalid";
   const files = printProtocol(tree);
+  // The workbench ignores a timer that a restart loses, and the optimizer does not.
+  if (compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] }), { emit: false }).diagnostics.some(isError))
+    return "invalid";
   const system = new ModulesInMemory(Object.entries(files)).loadDefault("run.ts") as SystemDefinition;
   let plan: Planner;
   try {

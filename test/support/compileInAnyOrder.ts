@@ -12,12 +12,16 @@ export function refusesReordering({ code }: Diagnostic): boolean {
 }
 
 /** Compiles a plan for a test of another rule. If the plan may reorder messages, it gets the declaration. */
-export function compileInAnyOrder(project: OpenProject, options?: CompileOptions): CompileResult {
-  const result = compileProject(project, options);
+export function compileInAnyOrder(
+  project: OpenProject,
+  options?: CompileOptions,
+  compile = compileProject,
+): CompileResult {
+  const result = compile(project, options);
   if (!result.diagnostics.some(refusesReordering) || project.plan === undefined || declaresUnordered(project))
     return result;
   const text = `${project.plan.getFullText()}\n${UNORDERED}\n`;
   const declared = project.withTexts(new Map([[project.plan.getFilePath(), text]]));
   reuseAnalysis(project, declared);
-  return compileProject(declared, options);
+  return compile(declared, options);
 }

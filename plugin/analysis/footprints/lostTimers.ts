@@ -10,7 +10,8 @@
  *
  *     @OnRecover() resume() { for (const id of this.seen) this.timers.due.set(1000, id); }
  *
- * Any recovery that writes a field of the timer counts, at once or in a timer of its own: it may also clear the entries.
+ * Any code that runs by itself after a restart counts, if it writes a field of the timer: a recovery may clear the entries,
+ * and a periodic sweep may remove them.
  */
 import { isInitialTimer } from "../../../decorators/conventions.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
@@ -27,7 +28,9 @@ export interface LostTimer {
 }
 
 export function findLostTimers(role: Role): readonly LostTimer[] {
-  const restored = new Set(role.handlers.filter(({ trigger }) => trigger.kind === "recover"));
+  const restored = new Set(
+    role.handlers.filter(({ name, trigger }) => ["recover", "every"].includes(trigger.kind) || isInitialTimer(name)),
+  );
   // The loop also visits handlers that it adds, because a restored timer may set other timers.
   for (const { body } of restored) {
     for (const effect of body?.effects ?? []) {
@@ -41,13 +44,8 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
       (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
     );
   const recovered = new Set([...restored].flatMap(durableWrites).map(({ cell }) => cell.field));
-  // A restart runs the constructor again, and so starts these timers.
-  const repeated = role.handlers
-    .filter(({ name }) => isInitialTimer(name))
-    .flatMap(({ span, body }) => [span, ...(body?.timedWrites ?? []).map(({ timer }) => timer)]);
   const lost = role.handlers.flatMap((handler): readonly LostTimer[] => {
-    const { name, trigger, body, nameSpan } = handler;
-    if (isInitialTimer(name)) return [];
+    const { trigger, body, nameSpan } = handler;
     const writes = durableWrites(handler);
     const isRecovered = (written: readonly StateAccess[]): boolean =>
       written.some(({ cell }) => recovered.has(cell.field));
@@ -57,7 +55,6 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
       writes.filter((write) => contains(at, write.span)).map((write) => ({ timer: undefined, span, write })),
     );
     const isLost = ({ span }: LostTimer): boolean =>
-      !repeated.some((start) => isSameSpan(start, span)) &&
       !isRecovered(callbacks.filter((other) => isSameSpan(other.span, span)).map(({ write }) => write));
     return callbacks.filter(isLost).slice(0, 1);
   });

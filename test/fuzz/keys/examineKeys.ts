@@ -1,12 +1,12 @@
 /** Routes messages with the generated routing table, and compares the replies of the partitions with those of one instance in V8. */
 import { inspect } from "node:util";
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { partitionOfMessage } from "../../../runtime/wire/routing/partitionOf.ts";
 import type { RoutingTable } from "../../../runtime/wire/routing/routingTable.ts";
 import { Random } from "../generate/random.ts";
 import { ModulesInMemory } from "../inMemory.ts";
 import { generateKeys, STEP, type KeyedProgram } from "./generateKeys.ts";
+import { compileGenerated } from "../compileGenerated.ts";
 
 export type Examined =
   | { readonly kind: "invalid" | "refused" | "routed by a column" | "routed by a function" }
@@ -22,7 +22,7 @@ export function examineKeys(seed: number, distort = (routing: string): string =>
   const random = new Random(seed);
   const program = generateKeys(random);
   const { files } = program;
-  const result = compileInAnyOrder(openInMemory(files));
+  const result = compileGenerated(openInMemory(files));
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");
   if (errors.some(({ code }) => code === "RVN100")) return { kind: "invalid" };
   const broken = errors.find(({ code }) => code.startsWith("RVN43"));

@@ -1,8 +1,8 @@
 /** Turns a shape into a program, and verifies the rewrite with generated clients and faults if the rules accept it. */
 import { openInMemory } from "../../support/openInMemory.ts";
-import { compileInAnyOrder } from "../../support/compileInAnyOrder.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";
 import type { Shape } from "./shapes.ts";
+import { compileGenerated } from "../compileGenerated.ts";
 
 /** @param choose Returns the index of one of `count` alternatives. */
 export function expand(
@@ -41,7 +41,7 @@ export async function examineProgram(
   files: ReturnType<typeof expand>,
   budget: number,
 ): Promise<Examined> {
-  const result = compileInAnyOrder(openInMemory(files));
+  const result = compileGenerated(openInMemory(files));
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");
   const broken = errors.find(({ code }) => code.startsWith("RVN43"));
   if (broken !== undefined) return { kind: "failed", why: broken.message };

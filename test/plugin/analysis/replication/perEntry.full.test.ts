@@ -24,6 +24,7 @@ function compile(members: string) {
           return this.orders.get(m.id)?.tries ?? -1;
         }
         async drive(id: string): Promise<void> {
+          // riven-disable-next-line RVN167 -- the next round tries again
           const paid = await this.bank.charge({ id });
           const order = this.orders.get(id);
           if (order) { order.tries++; order.open = !paid; }

@@ -23,6 +23,7 @@ const money = (members = ""): Service => ({
   fields: "@Durable({ classes: () => [Account, Money] }) private readonly accounts = new Map<string, Account>();",
   body: `if (!this.accounts.has(m.k)) this.accounts.set(m.k, new Account());
     const account = this.accounts.get(m.k)!;
+    // riven-disable-next-line RVN167 -- an empty account does no harm
     await new Promise((resolve) => setTimeout(() => resolve(0), 1));
     if (m.n > 1) account.balance = account.balance.plus(m.n);
     await new Promise((resolve) => setTimeout(() => resolve(0), 1));

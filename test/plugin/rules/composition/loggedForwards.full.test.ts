@@ -96,13 +96,13 @@ it.each([
     "a timer in the receiver",
     `private readonly timers = timers<"due">();
     @On() put(m: { k: string }): void { const n = ++this.seq; this.rows.set(m.k, n); this.timers.due.set(5, m.k); }
-    @After("due") due(k: string): void { this.rows.delete(k); }`,
+    @After("due") due(k: string): void { this.rows.has(k); }`,
     'executor: { moves: ["rows", "due"] }',
     "it would share `executor` with volatile state",
   ],
   [
     "a continuation in the receiver",
-    `${PUT_ONE} @On() later(m: { k: string }): void { setTimeout(() => this.rows.delete(m.k), 5); }`,
+    `${PUT_ONE} @On() later(m: { k: string }): void { setTimeout(() => this.rows.has(m.k), 5); }`,
     'executor: { moves: ["rows", "later"], hold: true }',
     "it would share `executor` with volatile state",
   ],

@@ -215,6 +215,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     TOTALS,
     'committed: "sum"',
     ...DURABLE,
+    ["const votes =", "// riven-disable-next-line RVN167 -- only the sums matter here\nconst votes ="],
     ["committed = 0", "committed = 7"],
     ["this.committed++", "this.committed = this.committed + 2"],
     member("@On() reset(): void { this.committed = 1; }"),

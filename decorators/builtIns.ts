@@ -59,7 +59,7 @@ const TABLE: { readonly [owners: string]: Members } = {
   globalThis: {
     pure: `undefined NaN Infinity isNaN isFinite parseInt parseFloat atob btoa escape unescape encodeURI decodeURI
       encodeURIComponent decodeURIComponent structuredClone Math JSON Number String Boolean BigInt Temporal
-      AbortController AbortSignal Headers`,
+      AbortController AbortSignal Blob Headers *DisposableStack`,
     data: `Array Map Set Date RegExp Buffer ArrayBuffer DataView TextDecoder URL URLSearchParams DOMException
       QuotaExceededError ${TYPED} ${ERRORS}`,
     stateless: "Symbol TextEncoder URLPattern CryptoKey",
@@ -75,7 +75,7 @@ const TABLE: { readonly [owners: string]: Members } = {
     io: "fetch WebSocket EventSource XMLHttpRequest localStorage sessionStorage MessageChannel BroadcastChannel",
     evaluates: "eval Function require",
     opaque: `globalThis process Reflect Proxy Atomics SharedArrayBuffer WebAssembly Crypto SubtleCrypto Event *Event
-      EventTarget MessagePort *Stream *Stream*er *Stream*Request *QueuingStrategy *DisposableStack Blob File FormData
+      EventTarget MessagePort *Stream *Stream*er *Stream*Request *QueuingStrategy File FormData
       Request Response Navigator navigator Performance* Storage`,
   },
   // The modules.
@@ -101,7 +101,7 @@ const TABLE: { readonly [owners: string]: Members } = {
     opaque: "__*__",
   },
   "Function.prototype": { keeps: "apply bind call", pure: "toString" },
-  Reflect: { pure: "has ownKeys", opaque: "*" },
+  Reflect: { pure: "has ownKeys", keeps: "get", opaque: "*" },
   Atomics: { schedules: "wait waitAsync", opaque: "*" },
   Symbol: {
     pure: `for keyFor asyncDispose asyncIterator dispose hasInstance isConcatSpreadable iterator match matchAll replace
@@ -191,13 +191,21 @@ const TABLE: { readonly [owners: string]: Members } = {
     iterator: LISTS.iterator,
     changes: "append delete set sort",
   },
+  "Blob.prototype": { pure: "slice stream textStream", async: "arrayBuffer bytes text" },
+  "DisposableStack.prototype AsyncDisposableStack.prototype": {
+    changes: "adopt defer dispose disposeAsync move use",
+    changesArgument: "use",
+  },
   AbortSignal: { keeps: "abort any", schedules: "timeout" },
   "AbortController.prototype AbortSignal.prototype": {
     pure: "throwIfAborted",
     changes: "abort addEventListener dispatchEvent removeEventListener",
   },
   "events:": { keeps: "once", async: "once", opaque: "*" },
-  "events:.prototype Timeout.prototype": { pure: "eventNames getMaxListeners hasRef listenerCount", changes: "*" },
+  "events:.prototype Timeout.prototype": {
+    pure: "eventNames getMaxListeners hasRef listenerCount",
+    changes: "addListener emit off on once prepend* ref refresh remove* unref *",
+  },
   "timers: timers/promises:": { schedules: "set* scheduler", changesArgument: "clear*" },
   console: { logs: "assert debug dir dirxml error info log table trace warn", opaque: "*" },
   performance: { clock: "eventLoopUtilization mark measure now timeOrigin toJSON", opaque: "*" },
@@ -238,7 +246,7 @@ const TABLE: { readonly [owners: string]: Members } = {
     pure: "copy getAuthTag getGenerator getPrime getPrivateKey getPublicKey",
     draws: "generateKeys",
     mayDraw: "sign",
-    changes: "generateKeys sign *",
+    changes: "digest final generateKeys sign update verify *",
   },
   "util:": {
     pure: `MIMEType diff format formatWithOptions inspect isDeepStrictEqual isPartialDeepStrictEqual parseEnv

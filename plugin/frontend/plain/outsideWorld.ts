@@ -4,17 +4,31 @@ import { distinctBy } from "../../model/lists.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isErrorType } from "../syntax/plainData.ts";
+import { isAssigned } from "../syntax/references.ts";
 import { isCallableType, isScalar, membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, takesAtMost, UseSearch } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
-import { isReceived, type AbstractObject } from "./pointsTo/heap.ts";
+import { isReceived, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
 import { ANY_PACKAGE } from "./pointsTo/operations.ts";
 import type { Refusals } from "./refusals.ts";
 import { initializerOf } from "./serviceClass.ts";
 import type { Unread } from "./sharedState.ts";
 import type { ServiceSignatures } from "./signatures.ts";
 import type { TopLevels } from "./topLevel.ts";
+
+/** Tests for `process.env.NAME` and `const { NAME } = process.env`, unless the code writes there. */
+function isReadOfEnvironment({ name, node }: SideEffect): boolean {
+  if (name !== "process.env") return false;
+  const { parent } = node;
+  if (ts.isVariableDeclaration(parent)) return ts.isObjectBindingPattern(parent.name);
+  return isAccess(parent) && parent.expression === node && !isAssigned(parent) && !ts.isDeleteExpression(parent.parent);
+}
+
+/** Tests whether the threads need the application's `process.env` itself, and not a copy from their start. */
+export function readsEnvironment(facts: ServiceFacts): boolean {
+  return facts.effects("foreign", "call").some(({ name }) => name === "process.env");
+}
 
 /** Lists the uses of packages, of native I/O and of whatever else has no model. */
 export function foreignUses(facts: ServiceFacts, { forwarded, opaque }: TopLevels): readonly Unread[] {
@@ -44,6 +58,7 @@ export function foreignUses(facts: ServiceFacts, { forwarded, opaque }: TopLevel
     [...opaque].some(({ declaration }) => facts.pointsTo.variables.isPathFrom(node, declaration));
   const uses = facts
     .effects("foreign", "construct", "call")
+    .filter((use) => !isReadOfEnvironment(use))
     .filter(({ node }) => !forwarded.has(node) && !isListed(node) && !isHarmless(node));
   // A value that a package passes to a callback has no name of its own.
   const named = uses.filter(({ name }) => name !== ANY_PACKAGE);

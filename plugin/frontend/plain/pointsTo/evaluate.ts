@@ -30,7 +30,7 @@ import {
   type Values,
 } from "./heap.ts";
 import { copyProperties, promiseOf } from "./library.ts";
-import { callBuiltin, callMethod } from "./methods.ts";
+import { callBuiltin, callMethod, readMethod } from "./methods.ts";
 import { DECORATED, GETTER, IMPLICIT, isThisName, Operations, SETTER, SYMBOLS } from "./operations.ts";
 import { allocatePattern, readPosition, setPosition } from "./patterns.ts";
 import { Variables } from "./variables.ts";
@@ -217,6 +217,12 @@ export class PointsTo {
     const { heap } = this;
     const [receivers, name] = [this.#receiver(node), accessedName(node)];
     if (name === "lastIndex") readPosition(heap, node, node.expression, receivers);
+    const method = name === undefined ? [] : readMethod(heap, name, node, receivers);
+    if (method.length > 0)
+      return union(
+        method,
+        heap.read(receivers, name, node).filter(({ kind }) => kind !== "data"),
+      );
     // No number names a method.
     const mayInherit =
       name === undefined && receivers.some(({ kind, cells }) => kind === "object" && cells.get(PROTOTYPE)?.values.size);

@@ -184,6 +184,16 @@ function resolvers(heap: Operations, node: ts.Node): { resolve: Values; reject: 
   };
 }
 
+/** Reads a property of any name, which may be an inherited getter. */
+function readAny(heap: Operations, objects: Values, node: ts.Node): Values {
+  const inherited = objects.flatMap((object) =>
+    heap
+      .chainOf(object, undefined)
+      .flatMap((holder) => heap.call(heap.load(holder, GETTER), { node, self: [object], operands: [] })),
+  );
+  return union(heap.read(objects, undefined, node), inherited);
+}
+
 const MODELS: { readonly [names: string]: Model } = {
   "Map WeakMap Set WeakSet": collection,
   "setTimeout setInterval setImmediate queueMicrotask process.nextTick": timer,
@@ -251,6 +261,8 @@ const MODELS: { readonly [names: string]: Model } = {
       : heap.call(operand(call, 1), mapping);
     return [heap.collect(node, "Array", operands.length > 1 ? mapped : union(items, mapped))];
   },
+  "Reflect.get": (heap, call, name) =>
+    call.operands.length > 2 ? heap.callForeign(name, call) : readAny(heap, operand(call, 0), call.node),
   "Object.values": (heap, call) => [heap.collect(call.node, "Array", heap.elements(operand(call, 0), call.node))],
   "Object.entries": (heap, call) => {
     const pair = heap.pair(call.node, [], heap.elements(operand(call, 0), call.node));

@@ -74,6 +74,23 @@ export function callMethod(heap: Operations, name: string | undefined, callee: t
   return union(...results);
 }
 
+/** Returns the function for a built-in method that is read without a call, as in `list.push.apply(list, items)`. */
+export function readMethod(heap: Operations, name: string, access: ts.Node, receivers: Values): Values {
+  const isBuiltin = (value: AbstractObject): boolean =>
+    value.kind === "data" || heap.builtinClassOf(value, name) !== undefined;
+  if (!isMethodName(name) || !receivers.some(isBuiltin)) return [];
+  const symbol = heap.checker.getSymbolAtLocation(access);
+  const isDeclared = symbol !== undefined && (symbol.flags & ts.SymbolFlags.Method) !== 0;
+  const { parent } = access;
+  const isApplied = ts.isPropertyAccessExpression(parent) && ["call", "apply", "bind"].includes(parent.name.text);
+  const isOfLibrary = isDeclared ? symbol.declarations?.some(isOfStandardLibrary) === true : isApplied;
+  if (!isOfLibrary) return [];
+  // `collator.compare` and `formatter.format` are bound, and only compute.
+  const rows = rowsOf(heap.checker, name, access);
+  if (rows.length > 0 && rows.every((row) => row.startsWith("Intl."))) return [];
+  return [heap.allocate("function", access, { model: (call) => callBuiltin(heap, name, access, call) })];
+}
+
 /** Says who declares a method. That matters for a value of which the analysis knows nothing else. */
 function originOf(checker: ts.TypeChecker, callee: ts.Node): "language" | "node" | "project" | undefined {
   const declaration = checker.getSymbolAtLocation(callee)?.declarations?.[0];
@@ -107,6 +124,17 @@ function callIndirectly(heap: Operations, target: AbstractObject, name: string, 
 }
 
 const PROTOTYPES = listOwners().filter((owner) => owner.endsWith(".prototype") && owner !== "Iterator.prototype");
+const methodNames = new Map<string, boolean>();
+
+function isMethodName(name: string): boolean {
+  const owners = [...PROTOTYPES, "Iterator.prototype"];
+  return cached(methodNames, name, () => owners.some((owner) => listedTraits(owner, name).length > 0));
+}
+
+function isOfStatelessClass(row: string): boolean {
+  return hasTrait(row.replace(/\.prototype\..*/, ""), "stateless");
+}
+
 const rowsByCallee = new WeakMap<ts.Node, readonly string[]>();
 
 /**
@@ -161,7 +189,7 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
   const iterators = self.filter((value) => value.name === "Iterator");
   recordUse(heap, name, rows, callee, call);
   // `date.with(…)` and `date.add(…)` only share their names with methods of collections.
-  if (!changes && rows.every((row) => hasTrait(row.replace(/\.prototype\..*/, ""), "stateless"))) return [data];
+  if (!changes && rows.every(isOfStatelessClass)) return [data];
   const elements = union(
     ...self.map((value) => (value.kind === "object" ? heap.load(value, ELEMENTS) : heap.elements([value], node))),
   );
@@ -192,6 +220,7 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
 
   if (isReducing) return union(returned, operand(call, 1), call.operands.length < 2 ? elements : []);
   if (SELECTORS.has(name)) return elements;
+  if (name === "use" || name === "adopt") return union(self, operand(call, 0));
   if (name === "subarray" || name === "valueOf") return self;
   if (name === "next" || name === "return" || name === "throw") {
     const step = heap.allocate("object", node);
@@ -230,7 +259,7 @@ function recordUse(heap: Operations, name: string, rows: readonly string[], call
   for (const row of rows) recordInputs(heap, row, call);
   if (!STORING.has(name) && !name.startsWith("reduce")) consumeIterators(heap, given, node);
   if (rows.includes(`RegExp.prototype.${name}`) && hasTrait(`RegExp.prototype.${name}`, "changes"))
-    advance(heap, node, isAccess(callee) ? callee.expression : undefined, self);
+    advance(heap, node, isAccess(callee) && callee.parent === node ? callee.expression : undefined, self);
   const changers = rows.filter((row) => hasTrait(row, "changesArgument"));
   if (name === "matchAll" || changers.some((row) => row.startsWith("String."))) return matchWith(heap, name, call);
   // A method without a row, such as `pipe`, may use an argument in any way.
@@ -253,7 +282,7 @@ function mayBeList({ kind }: AbstractObject): boolean {
 /** Calls the callbacks of a method, and returns their results. */
 function callBack(heap: Operations, name: string, call: AbstractCall, elements: Values, keys: Values): Values {
   const { node, self } = call;
-  const isSecond = name === "getOrInsertComputed" || name.startsWith("replace");
+  const isSecond = name === "getOrInsertComputed" || name === "adopt" || name.startsWith("replace");
   const isCallable = ({ kind }: AbstractObject): boolean =>
     kind === "function" || kind === "library" || kind === "handle";
   const argument = ts.isCallExpression(node) ? node.arguments[isSecond ? 1 : 0] : undefined;

@@ -63,6 +63,8 @@ export class Operations extends PointsToGraph {
     if (object.member !== undefined) return object.member(name, node);
     const found: Values[] = object.kind === "object" || object.kind === "function" ? [] : [[object]];
     if (object.kind === "builtin") {
+      // The copy of a typed array counts as an array, and stands for its memory too.
+      if (name === "buffer") return [object];
       if (name !== undefined && !/^\d+$/.test(name)) return this.load(object, name);
       found.length = 0;
     }

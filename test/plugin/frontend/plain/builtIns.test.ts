@@ -50,6 +50,15 @@ const WITH_STATE: readonly Use[] = [
   ['new URL("https://a.example")', "X.pathname = id;"],
   ["new Headers()", 'X.set("a", id);'],
   ["new Date(0)", "X.setUTCDate(X.getUTCDate() + 1);"],
+  ["new DisposableStack()", "X.defer(() => id);"],
+  ["{ list: [1] }", "Reflect.get(X, 'list').push(1);"],
+  ["[1]", "X.push.apply(X, [2]);"],
+  ["[1]", "(X as any).push.call(X, 2);"],
+  ["new Set([\"a\"])", "[id].forEach(X.add, X);"],
+  ["/a/g", "[id].filter(X.test.bind(X));"],
+  ["((all) => all.next.bind(all))(count())", "X();"],
+  ['crypto.createHash("sha256")', "X.update.call(X, id);"],
+  ["new Uint8Array(4).map(() => 1)", "new DataView(X.buffer).setUint8(0, X[0] + 1);"],
   ["new AbortController()", "X.abort();"],
   ["new Uint8Array(4)", "crypto.randomFillSync(X); return X[0];"],
   ["new Uint8Array(4)", "X.setFromHex(id); return X[0];"],
@@ -76,6 +85,9 @@ const WITHOUT_STATE: readonly Use[] = [
   ["/a/y", "for (let at = 0; at < id.length; at++) { X.lastIndex = at; if (X.test(id)) at = X.lastIndex; }"],
   ["[/a/g, /b/g]", "for (const r of X) { r.lastIndex = 0; r.test(id); }"],
   ["/a/g", "new RegExp(X).test(id);"],
+  ['new URL("https://a.example")', "const url = new URL(id, X); url.searchParams.set('a', X.host); X.toString();"],
+  ['new URLSearchParams("a=1")', 'X.get("a"); [...X]; [...X.keys()];'],
+  ['new URLPattern({ pathname: "/:a" })', "X.test(id); X.exec(id);"],
   ['new Intl.NumberFormat("en")', "X.format(1); X.formatRange(1, 2); [1].map(X.format);"],
   ['new Intl.DateTimeFormat("en")', "X.format(new Date()); X.resolvedOptions();"],
   ['new Intl.DisplayNames("en", { type: "region" })', "X.of(id);"],
@@ -92,6 +104,8 @@ const WITHOUT_STATE: readonly Use[] = [
   ["new Date(0)", "X.getTime(); X.toISOString(); X.getHours(); X.toTemporalInstant();"],
   ['Buffer.from("abcd")', "X.readUInt8(0); X.toString('hex'); X.equals(X); X.copy(Buffer.alloc(4)); X.toHex();"],
   ["[1, 2]", "Iterator.from(X).drop(1).toArray(); X.values().map((n) => n).toArray(); await Array.fromAsync(X);"],
+  ["new Set(['a'])", "[id].filter(X.has, X); [id].filter(X.has.bind(X));"],
+  ["[1]", "const all: number[] = []; all.push.apply(all, X); X.slice.call(X).push(2);"],
   ["new Set([1])", "X.union(new Set([2])).add(3); X.isSubsetOf(X);"],
 ];
 
@@ -99,6 +113,8 @@ const ACCEPTED = [
   "Iterator.from([id]).take(10).toArray();",
   "Temporal.PlainDate.from(id).add({ days: 30 }).toString();",
   "[id].map((day) => Temporal.PlainDate.from(day)).sort(Temporal.PlainDate.compare);",
+  "using stack = new DisposableStack(); stack.defer(() => id); stack.use(setTimeout(() => id)).unref();",
+  "await new Blob([id]).text(); Reflect.get({ id }, id);",
   "await Promise.try(() => id);",
   "await timers.scheduler.wait(1); await timers.scheduler.yield();",
   "await timers.setTimeout(1, id, { signal: AbortSignal.any([AbortSignal.timeout(9)]) });",
@@ -108,6 +124,7 @@ const ACCEPTED = [
   "await util.promisify(crypto.scrypt)(id, id, 8); await util.promisify(zlib.gzip)(id);",
   "util.stripVTControlCharacters(id); util.types.isDate(id); new util.MIMEType(id).params.get('a'); isIP(id);",
   "os.hostname(); process.pid; process.uptime(); process.hrtime.bigint(); process.versions.node; process.cwd();",
+  "process.env.NODE_ENV === id; process.env[id]; env.HOME; const { PORT } = process.env;",
 ];
 
 const UNKNOWN = [
@@ -123,6 +140,17 @@ const UNKNOWN = [
   "(crypto as any).later(id);",
 ];
 
+const IMPURE = [
+  "Temporal.Now.plainDateISO().day",
+  "new Intl.DateTimeFormat('en').format().length",
+  "crypto.randomUUIDv7().length",
+  "crypto.getRandomValues(new Uint8Array(1))[0]",
+  "process.hrtime()[0]",
+  "Date().length",
+];
+const inPure = (value: string): string =>
+  sourceOf({ module: `${IMPORTS} const read = pure((id: string) => ${value} + id);`, members: method("read(id);") });
+
 const method = (statements: string): string => `private readonly seen = new Set<string>();
   @Ask() async use(id: string) { this.seen.add(id); ${statements} }`;
 const inModule = ([value, statements]: Use): string =>
@@ -135,7 +163,12 @@ const inField = ([value, statements]: Use): string =>
 const alone = (statements: string): string => sourceOf({ module: IMPORTS, members: method(statements) });
 
 const USES = [...WITH_STATE, ...WITHOUT_STATE];
-const SOURCES = [...USES.map(inModule), ...USES.map(inField), ...[...ACCEPTED, ...UNKNOWN].map(alone)];
+const SOURCES = [
+  ...USES.map(inModule),
+  ...USES.map(inField),
+  ...[...ACCEPTED, ...UNKNOWN].map(alone),
+  ...IMPURE.map(inPure),
+];
 let verdicts: ReadonlyMap<string, PlainVerdict>;
 const verdictOn = (source: string): string => summarise(verdicts.get(`case${String(SOURCES.indexOf(source))}.ts`));
 
@@ -154,6 +187,14 @@ describe("an object of the library", () => {
   });
 });
 
+it("explains the state of a pattern, in a field and in a module", () => {
+  const labels = [inField, inModule].map((place) => {
+    const verdict = verdicts.get(`case${String(SOURCES.indexOf(place(["new RegExp(/a/g)", "X.test(id);"])))}.ts`);
+    return verdict?.kind === "refused" ? verdict.diagnostics[0]?.help : undefined;
+  });
+  expect(labels).toEqual([expect.stringContaining("lastIndex"), expect.stringContaining("lastIndex")]);
+});
+
 describe("a method", () => {
   it.each(ACCEPTED)("may run `%s`", (statements) => {
     expect(verdictOn(alone(statements))).toBe("id");
@@ -162,4 +203,8 @@ describe("a method", () => {
   it.each(UNKNOWN)("may not run `%s`", (statements) => {
     expect(verdictOn(alone(statements))).toMatch(/RVN315/);
   });
+});
+
+it.each(IMPURE)("a pure function may not compute `%s`", (value) => {
+  expect(verdictOn(inPure(value))).toContain("RVN274");
 });

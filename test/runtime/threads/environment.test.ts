@@ -1,0 +1,30 @@
+import { execFileSync } from "node:child_process";
+import { pathToFileURL } from "node:url";
+
+/** Prints what a thread sees of a variable that is set before its start, and again afterwards. */
+function seenByThread(isShared: boolean, before = ""): string {
+  const script = `
+    import { once } from "node:events";
+    import { Worker } from "node:worker_threads";
+    import { environmentOfThread } from "${pathToFileURL("runtime/threads/environment.ts").href}";
+    ${before}
+    process.env.MODE = "early";
+    const names = Reflect.ownKeys(process.env).join();
+    const answer = "const { parentPort: port } = require('node:worker_threads'); port.once('message', () => port.postMessage(process.env.MODE));";
+    const worker = new Worker(answer, { eval: true, execArgv: [], env: environmentOfThread(${String(isShared)}) });
+    process.env.MODE = "late";
+    worker.postMessage(0);
+    console.log(...(await once(worker, "message")), names === Reflect.ownKeys(process.env).join());`;
+  return execFileSync(process.execPath, ["--no-warnings", "--input-type=module"], {
+    input: script,
+    encoding: "utf8",
+  }).trim();
+}
+
+it("shows a thread the application's later changes only if its calls read the environment", () => {
+  expect([seenByThread(true), seenByThread(false)]).toEqual(["late true", "early true"]);
+});
+
+it("gives a thread a copy of an environment that a test runner has replaced", () => {
+  expect(seenByThread(true, "process.env = { ...process.env };")).toBe("early true");
+});

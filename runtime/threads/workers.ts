@@ -6,6 +6,7 @@ import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
+import { environmentOfThread } from "./environment.ts";
 import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
@@ -16,6 +17,8 @@ export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" |
   readonly log: Log;
   /** Watches the application's copies of the classes and constants. */
   readonly watch: ChangeWatch;
+  /** The threads see the application's later changes to `process.env`. */
+  readonly sharesEnvironment?: boolean;
 }
 
 type Done = (answer: Answers[WorkerCommand]) => void;
@@ -43,7 +46,7 @@ export class Workers {
   #ending: Promise<unknown> | undefined;
   #holds = 0;
 
-  constructor({ program, count, log, watch, ...shared }: WorkersOptions) {
+  constructor({ program, count, log, watch, sharesEnvironment = false, ...shared }: WorkersOptions) {
     const mesh = connectAll(count + 1);
     const { promise, resolve: onFailed } = Promise.withResolvers<Error>();
     this.name = shared.system.name;
@@ -59,7 +62,7 @@ export class Workers {
       const activity = new Activity(`Thread ${String(thread + 1)} of ${shared.system.name}`);
       const { port1: reports, port2 } = new MessageChannel();
       const setup: WorkerSetup = { ...shared, thread, ports, reports: port2, activity: activity.memory };
-      const worker = startWorker(program, setup);
+      const worker = startWorker(program, setup, sharesEnvironment);
       const waiting: Done[] = [];
       const onReport = (report: WorkerReport): void => {
         if (report.kind === "output") process[report.stream].write(report.chunk);
@@ -153,14 +156,13 @@ function connectAll(threads: number): readonly (readonly (MessagePort | undefine
   return mesh;
 }
 
-function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Worker {
+function startWorker(program: string | ProgramInMemory, setup: WorkerSetup, sharesEnvironment: boolean): Worker {
   const entry = typeof program === "string" ? program : loaderOfProgram();
   return new Worker(entry, {
     workerData: { riven: setup, program },
     transferList: [setup.reports, ...setup.ports.filter((port) => port !== undefined)],
     // The program is compiled and bound, so a worker needs none of the main thread's loaders.
     execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
-    // A test runner replaces `process.env`, and Node would copy the original.
-    env: { ...process.env },
+    env: environmentOfThread(sharesEnvironment),
   });
 }

@@ -16,9 +16,10 @@ import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
 import { findAwaitedVoidCalls, findUnreachableCatches } from "./handleCalls.ts";
+import { describeHiddenWrite } from "./hiddenState.ts";
 import { MethodRoutes } from "./keys/routes.ts";
 import { findOutParameters } from "./outParameters.ts";
-import { checkEffects, checkPromise, foreignUses } from "./outsideWorld.ts";
+import { checkEffects, checkPromise, foreignUses, readsEnvironment } from "./outsideWorld.ts";
 import { findImpureCalls } from "./pureCalls.ts";
 import { Refusals } from "./refusals.ts";
 import {
@@ -92,7 +93,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     service.foreignBase !== undefined && !isEmitter(service.foreignBase, open.checker)
       ? service.foreignBase
       : undefined;
-  const cause = base ?? [...changed.values()][0];
+  const cause = base ?? [...changed.values()].find((node) => describeHiddenWrite(facts, node) === undefined);
   if (cause !== undefined && (base === undefined ? changed.size > 2 * facts.keyed.size : facts.keyed.size === 0))
     return refuse([reportEntity(service, parameters, cause, unread.length > 0 || base !== undefined)]);
   if (base !== undefined)
@@ -127,6 +128,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const proved: PlainService<ModuleExport> = {
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },
     ...(isWhole && { isWhole }),
+    ...(readsEnvironment(facts) && { readsEnvironment: true }),
     keyed: isWhole ? [] : [...facts.keyed.keys()],
     ...routes?.describeKeys(),
     parameters: parameters.ofConstructor.map(({ described }) => described),

@@ -14,6 +14,7 @@ import { cachesOf } from "./caches/caches.ts";
 import { describeCache } from "./caches/describeCache.ts";
 import { usesOf } from "./caches/holders.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { describeHiddenWrite } from "./hiddenState.ts";
 import { reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
 import { ownerOf } from "./pointsTo/variables.ts";
 import type { Refusals } from "./refusals.ts";
@@ -78,6 +79,7 @@ export function reportChangedFields(
         ? "remove this call. `stop` cancels the intervals of a service."
         : "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
       ...(declaration && describeCache(facts, declaration, node)),
+      ...describeHiddenWrite(facts, node),
     });
   }
 }
@@ -139,6 +141,7 @@ export function checkModules(
         ? "keep this state in the entry of each key, or change a copy. If it only caches the results of a function, wrap that function in `pure`."
         : "pass the value to the service, as an argument.",
       ...(declaration && describeCache(facts, declaration, node)),
+      ...describeHiddenWrite(facts, node),
     });
   const captures = facts
     .effects("capture", "call", "construct")

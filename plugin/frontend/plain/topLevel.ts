@@ -14,6 +14,7 @@ import { cachesOf } from "./caches/caches.ts";
 import { passesState } from "./copiedState.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
+import { isUncomparableObject } from "./hiddenState.ts";
 import { PROTOTYPE, reachableFrom, type SideEffect, type AbstractObject } from "./pointsTo/heap.ts";
 import type { Refusals } from "./refusals.ts";
 import { codeOf } from "./serviceClass.ts";
@@ -28,11 +29,8 @@ export interface Variable {
   readonly objects: ReadonlySet<AbstractObject>;
 }
 
-/** The results of the library that the threads can neither compare nor need to. */
-const STATELESS = /^(?:pure$|port$|Logger$|TextEncoder|TextDecoder|Intl\.|Symbol)/;
-/** Those that may hide a secret or a position. */
-const HIDING =
-  /^(?:crypto:(?!\.create(?:Secret|Public|Private)Key$)|zlib:|string_decoder:|AbortController|Iterator|Promise|Timeout|events:)/;
+/** The results that the threads can neither compare nor need to. */
+const STATELESS = /^(?:pure|port|Logger|Symbol.*)$/;
 
 export function nameOfVariable(declaration: ts.Node): string {
   return ts.getNameOfDeclaration(declaration as ts.Declaration)?.getText() ?? "default";
@@ -147,8 +145,7 @@ export class TopLevels {
       if (!isWritten("pure") && isData()) this.#addConstant(variable);
       return;
     }
-    const isHiding = (object: AbstractObject): boolean =>
-      object.kind === "foreign" || (object.kind !== "library" && HIDING.test(object.name ?? ""));
+    const isHiding = (object: AbstractObject): boolean => isUncomparableObject(facts, object);
     const hasPrivateNames = (object: AbstractObject): boolean =>
       facts
         .classesOf(object)

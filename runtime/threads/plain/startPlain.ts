@@ -36,7 +36,20 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
   await findEmptyContext();
   const data = await holdDirectory(start, description);
   const given = partsOfArguments(start.args ?? [], service.parameters, service.unusedArguments);
-  const settings = { program, count, threads, log, system, data, version, constants, given, frozenRoles: [{ role }] };
+  const sharesEnvironment = service.readsEnvironment === true;
+  const settings = {
+    sharesEnvironment,
+    program,
+    count,
+    threads,
+    log,
+    system,
+    data,
+    version,
+    constants,
+    given,
+    frozenRoles: [{ role }],
+  };
   const onOpen = ({ keySettings }: WorkerDescription): void => description.keyInputs.receive(keySettings, log);
   let end: ApplicationEnd;
   try {

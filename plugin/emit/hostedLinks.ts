@@ -51,7 +51,8 @@ export function findHostedLinks(
       const node = sources.classOf(role);
       const { files: modules } = evaluationOrder(open.program, [node.getSourceFile()]);
       const sinks = modules.flatMap((file) => sinksIn(file, node, sources));
-      return { service: role.name, sinks, classes: errorClassesOf({ open, modules, node }), ...(state && { state }) };
+      const classes = [...(verdict?.sent ?? []), ...errorClassesOf({ open, modules, node })];
+      return { service: role.name, sinks, classes, ...(state && { state }) };
     })
     .filter(({ sinks, classes, state }) => sinks.length + classes.length > 0 || state !== undefined);
 }

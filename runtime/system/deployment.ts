@@ -37,8 +37,6 @@ export interface DeployedAsk {
   readonly errors: ErrorClasses;
   /** If present, it copies errors whole, in place of `errors`. */
   readonly packing: Packing | undefined;
-  /** Each partition sends a fragment of the reply, which cannot be merged if it is packed. */
-  readonly isMerged: boolean;
   /** The rules for a reply, and the test for a class whose errors keep their data to themselves. */
   readonly rules: PayloadRules;
   /** The same rules, with attachments. */

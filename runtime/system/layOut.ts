@@ -269,14 +269,13 @@ function deployAsk(
   role: string,
   message: string,
   trigger: Trigger | undefined,
-  { schema, errors, validation, rewritten, table }: Context,
+  { schema, errors, validation, rewritten }: Context,
 ): DeployedAsk | undefined {
   const { reply, deadline = reply && DEFAULT_DEADLINE } = roleSchemaOf(schema, role)?.handlers[message] ?? {};
   const milliseconds = (trigger?.kind === "message" ? trigger.deadline : undefined) ?? deadline;
   if (milliseconds === undefined) return undefined;
   const findProblem = (value: unknown): string | undefined =>
     validation === undefined ? "this program links no validator" : validation.findReplyProblem(reply, value, schema);
-  const { replicated, broadcast } = table.roles[role]?.handlers[message] ?? {};
   const tests = classTestsOf(schema);
   const isOfApplication = roleSchemaOf(schema, role)?.external === true;
   // The compiler has not read the application's own errors, and a legacy decorator leaves no trace on them.
@@ -290,7 +289,6 @@ function deployAsk(
     errors,
     // The analysis of hosted code relies on what errors.ts keeps of a port's error.
     packing: isOfApplication && rewritten?.packing?.isHosted === true ? undefined : rewritten?.packing,
-    isMerged: typeof (replicated ?? broadcast)?.sends?.["reply"] === "object",
     rules,
     threadRules: { ...rules, attaches: true },
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,

@@ -9,13 +9,13 @@
  */
 import { describeError, errorOfRejection, rejectionOf, remoteFrames } from "./errors.ts";
 import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
-import type { PackedError } from "./packing.ts";
+import { isError } from "./packing/errorParts.ts";
 import { targetOf, type ReferencedNode } from "./targets.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { UNRESTRICTED } from "../wire/codec/payloadRules.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
-import { PayloadTooLarge } from "../wire/codec/payloadError.ts";
+import { PayloadError, PayloadTooLarge } from "../wire/codec/payloadError.ts";
 import { type Message, type ReplyAddress, MAX_PAYLOAD_BYTES, ExtendedMessage } from "../wire/message.ts";
 import { type Encoded, encodedOf, bytesOf } from "../wire/codec/block.ts";
 
@@ -97,8 +97,8 @@ export function readReply(
       return { error: new OutcomeUnknown(`The reply of ${printLogical(from)} to ${message} was dropped: ${lost}.`) };
     if (packed !== undefined && packing !== undefined) return { value: packing.unpack(packed as Uint8Array) };
     if (whole !== undefined && packing !== undefined) {
-      const copy = packing.unpackError(whole as PackedError);
-      if (typeof frames === "string") remoteFrames.set(copy, frames);
+      const copy = packing.unpack(whole as Uint8Array);
+      if (typeof frames === "string" && isError(copy)) remoteFrames.set(copy, frames);
       return { error: copy };
     }
     if (error !== undefined) return { error: errorOfRejection(parts, errors) };
@@ -138,30 +138,38 @@ export function encodeReply(format: ReplyFormat, outcome: Outcome, attaches: boo
 }
 
 function encodeRejection(ask: ReplyFormat, error: unknown, frames: string | undefined): Uint8Array {
-  const whole = error instanceof Error ? encodeWhole(error, ask, frames) : undefined;
+  const whole = encodeWhole(error, ask, frames);
   if (whole !== undefined) return whole;
   const rejection = rejectionOf(error, ask.errors, ask.isOfPort || frames !== undefined, ask);
   return encodePayload({ ...rejection, ...(frames !== undefined && { frames }) });
 }
 
-/** Returns undefined if the error is too large, or one of its getters throws. Its plain data is then sent as elsewhere. */
-function encodeWhole(error: Error, { packing }: ReplyFormat, frames: string | undefined): Uint8Array | undefined {
+/** Returns undefined if an error is too large, or is a proxy that throws. Its plain data is then sent as elsewhere. */
+function encodeWhole(thrown: unknown, format: ReplyFormat, frames: string | undefined): Uint8Array | undefined {
+  const { packing, rules, isOfPort } = format;
   try {
-    const whole = packing && encodePayload({ whole: packing.packError(error), frames });
+    const copying = { name: isError(thrown) ? "error" : "thrown", admits: rules.admits, isReceived: isOfPort };
+    const whole = packing && encodePayload({ whole: packing.packAs(thrown, copying), frames });
     return whole !== undefined && whole.length <= MAX_PAYLOAD_BYTES / 2 ? whole : undefined;
-  } catch {
-    return undefined;
+  } catch (cause) {
+    if (isError(thrown) || !(cause instanceof PayloadError)) return undefined;
+    return encodeWhole(
+      new TypeError(`A value was thrown that is no Error, and has no copy: ${cause.message}`),
+      format,
+      frames,
+    );
   }
 }
 
 function encodeValue(ask: ReplyFormat, outcome: { readonly value: unknown }, attaches: boolean): Encoded {
-  const { codec, rules, threadRules, packing } = ask;
-  const packs = packing !== undefined && !ask.isMerged && packing.isNeededFor(outcome.value);
+  const { codec, packing, isOfPort } = ask;
+  const rules = attaches ? ask.threadRules : ask.rules;
   try {
-    return codec.write(
-      packs ? { packed: packing.pack(outcome.value, "refuse", rules.admits) } : outcome,
-      attaches ? threadRules : rules,
-    );
+    if (packing === undefined) return codec.write(outcome, rules);
+    const encoded = packing.writeTree(codec, outcome, rules, isOfPort);
+    if (encoded !== undefined) return encoded;
+    const copying = { name: isOfPort ? "reply" : "result", admits: rules.admits, isReceived: isOfPort };
+    return codec.write({ packed: packing.packAs(outcome.value, copying) }, rules);
   } catch (error) {
     throw error instanceof PayloadTooLarge ? oversizedReply() : error;
   }

@@ -10,5 +10,9 @@ export function withRoutesOf(rewritten: RewrittenSystem, roles: readonly string[
 /** Describes a hosted service that `service` starts, in the same way for the application and for each thread. */
 export function selectHosted(rewritten: RewrittenSystem, name: string): RewrittenSystem {
   const { sinks = [], classes = [] } = rewritten.hosted?.[name] ?? {};
-  return { ...withRoutesOf(rewritten, [name]), sinks, packing: new Packing(classes, rewritten.schema, true) };
+  return {
+    ...withRoutesOf(rewritten, [name]),
+    sinks,
+    packing: new Packing(classes, rewritten.schema, { isHosted: true }),
+  };
 }

@@ -1,50 +1,39 @@
 /**
  * Turns the arguments of a call on threads into those of its messages.
  *
- *     await tables.sit("t1", socket);         // the socket stays here, and its number is sent
- *     await tabs.charge("ada", new Money(5)); // the instance is packed with its class
+ *     await tables.sit("t1", socket); // the socket stays here, and its number is sent
  */
 import type { PartsByName, PlainParameter } from "../../decorators/plainService.ts";
-import type { Definitions } from "../../decorators/schema.ts";
 import { NotSent } from "../client/notSent.ts";
-import { createValidator } from "../schema/findMismatch.ts";
-import { printMismatch } from "../schema/printMismatch.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
-import type { Packing } from "../system/packing.ts";
+import { joinPath, printKey } from "../wire/codec/payloadError.ts";
+import { isObject, kindOf } from "../wire/codec/plainData.ts";
 import type { ApplicationObjects } from "./applicationObjects.ts";
 import type { ServiceCall } from "./serviceMethods.ts";
 
 export interface ArgumentContext {
   readonly objects: ApplicationObjects;
-  readonly packing: Packing;
-  readonly definitions: Definitions;
   /** Says which state the calls of the handle at an index may carry. */
   readonly callsOf: (index: number) => PartsByName | undefined;
 }
 
 /**
- * Returns the function that replaces the handles and instances among some arguments, if there can be any. It throws a
- * `TypeError` for an argument that lacks its type.
+ * Returns the function that replaces the handles among some arguments, if there can be any. It throws a `TypeError` for a
+ * handle that is a primitive.
  *
  * @param messages The number of messages that will carry the result.
  */
 export function converterOf(
   parameters: readonly PlainParameter[],
-  { objects, packing, definitions, callsOf }: ArgumentContext,
+  { objects, callsOf }: ArgumentContext,
   messages: number,
 ): ((values: readonly unknown[]) => unknown[]) | undefined {
-  if (parameters.every(({ handle, holdsInstances }) => (handle ?? holdsInstances) === undefined)) return undefined;
-  const checks = parameters.map(({ name, schema, optional, handle, holdsInstances }) => {
-    const validate = holdsInstances && createValidator(schema, definitions, "argument");
-    return (value: unknown): unknown => {
-      const isAbsent = value === undefined || value === null;
-      if (handle !== undefined && !hasIdentity(value) && !isAbsent)
-        throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
-      const mismatch = value === undefined && optional === true ? undefined : validate?.(value);
-      if (mismatch !== undefined) throw new TypeError(printMismatch(name, mismatch));
-      return validate === undefined ? value : packing.pack(value);
-    };
+  if (parameters.every(({ handle }) => handle === undefined)) return undefined;
+  const checks = parameters.map(({ name, handle }) => (value: unknown): unknown => {
+    const isAbsent = value === undefined || value === null;
+    if (handle === undefined || hasIdentity(value) || isAbsent) return value;
+    throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
   });
   const calls = parameters.map((_, index) => callsOf(index));
   return (values) =>
@@ -80,4 +69,45 @@ export function sendingHandles(
       throw error;
     }
   };
+}
+
+/**
+ * Wraps a method of a hosted service that may change what it receives. Its analysis, its forwards and its log take the
+ * arguments for a tree, so a write through one path would not show through another.
+ */
+export function refusingAliases(name: string, parameters: readonly PlainParameter[], send: ServiceCall): ServiceCall {
+  return (...values) => {
+    const alias = values.some(isObject) ? findAlias(values, parameters) : undefined;
+    if (alias === undefined) return send(...values);
+    const help = "A hosted service would change only one of the two. Pass the object once, or pass a copy.";
+    return Promise.reject(new NotSent(`${name} was not sent: ${alias} are one object. ${help}`));
+  };
+}
+
+/** An object, and the way to it. */
+type Place = readonly [object: object, holder: Place | undefined, key: unknown];
+
+/** Names two paths to one object. A typed array counts, and a date does not, because hosted code cannot change one. */
+function findAlias(values: readonly unknown[], parameters: readonly PlainParameter[]): string | undefined {
+  const places = new Map<object, Place>();
+  const pathOf = ([, holder, key]: Place): string => {
+    if (holder === undefined) return parameters[key as number]?.name ?? "payload";
+    if (holder[0] instanceof Map) return `${pathOf(holder)}.get(${printKey(key)})`;
+    return typeof key === "string" ? joinPath(pathOf(holder), key) : `${pathOf(holder)}[${String(key)}]`;
+  };
+  let alias: string | undefined;
+  const visit = (value: unknown, holder: Place | undefined, key: unknown): void => {
+    if (!isObject(value) || value instanceof Date) return;
+    const [place, known] = [[value, holder, key] as const, places.get(value)];
+    if (known === undefined) places.set(value, place);
+    else alias ??= `${pathOf(known)} and ${pathOf(place)}`;
+  };
+  for (const [index, value] of values.slice(0, Math.max(parameters.length, 1)).entries())
+    if (parameters[index]?.handle === undefined) visit(value, undefined, index);
+  for (const [object, place] of places) {
+    if (alias !== undefined) break;
+    if (object instanceof Map || Array.isArray(object)) object.forEach((part: unknown, key) => visit(part, place, key));
+    else if (kindOf(object) === "record") for (const key in object) visit(object[key as keyof object], place, key);
+  }
+  return alias;
 }

@@ -7,6 +7,8 @@ import { isAnyArrayBuffer, isDate, isMap, isSet } from "node:util/types";
 import type { CopiedState, PartsByName, StateParts } from "../../decorators/plainService.ts";
 import { NotSent } from "../client/notSent.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
+import { isVector } from "../state/isVector.ts";
+import { ownObjects } from "../system/packing/sharedExports.ts";
 import { ByteWatch } from "./byteWatch.ts";
 import type { ServiceCall } from "./serviceMethods.ts";
 
@@ -51,7 +53,7 @@ export class StateCopies {
   #freezeParts(root: unknown, rootParts: StateParts, origin: string): void {
     let searched: Map<StateParts, Set<object>> | undefined;
     const visit = (value: unknown, parts: StateParts): void => {
-      if (!hasIdentity(value)) return;
+      if (!hasIdentity(value) || ownObjects.has(value)) return;
       if (parts === true) return this.#freezeDeeply(value, origin);
       if (isBytes(value) || searched?.get(parts)?.has(value) === true) return;
       for (const [name, inner] of parts) {
@@ -69,12 +71,17 @@ export class StateCopies {
     const values = [root];
     for (const value of values) {
       // All objects of a copy are extensible, but those that have been visited.
-      if (!Object.isExtensible(value)) continue;
+      if (!Object.isExtensible(value) || ownObjects.has(value)) continue;
       if (isBytes(value)) {
-        this.#bytes.watch(value, origin);
+        this.#bytes.watch(value, `a typed array that it got from ${origin}`);
         Reflect.preventExtensions(value);
         continue;
       }
+      if (isVector(value)) {
+        this.#bytes.watchNumbers(value, `an array of numbers that it got from ${origin}`);
+        continue;
+      }
+      if (value instanceof URL) protectUrl(value);
       for (const part of partsOf(value)) if (hasIdentity(part)) values.push(part);
       for (const name of writersOf(value)) Object.defineProperty(value, name, REFUSAL);
       Object.freeze(value);
@@ -84,14 +91,15 @@ export class StateCopies {
 
 const OF_MAP = ["set", "delete", "clear", "getOrInsert", "getOrInsertComputed"];
 const OF_SET = ["add", "delete", "clear"];
+const OF_SEARCH = ["append", "delete", "set", "sort"];
 const OF_DATE = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"));
 const HELP = "Make it in a method of the service, or in a copy of your own.";
 
-const REFUSAL: PropertyDescriptor = {
-  value(): never {
-    throw new TypeError(`This is a copy of data that a service still uses, so the change would be lost. ${HELP}`);
-  },
-};
+function refuse(): never {
+  throw new TypeError(`This is a copy of data that a service still uses, so the change would be lost. ${HELP}`);
+}
+
+const REFUSAL: PropertyDescriptor = { value: refuse };
 
 /** Freezing does not cover the entries of a collection, or the time of a date. */
 function writersOf(value: object): readonly string[] {
@@ -100,9 +108,15 @@ function writersOf(value: object): readonly string[] {
   return isDate(value) ? OF_DATE : [];
 }
 
+function protectUrl(url: URL): void {
+  for (const name of OF_SEARCH) Object.defineProperty(url.searchParams, name, REFUSAL);
+  for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(URL.prototype)))
+    if (property.set !== undefined) Object.defineProperty(url, name, { ...property, set: refuse, enumerable: false });
+}
+
 function changedBytes(method: string, origin: string): NotSent {
   return new NotSent(
-    `${method} was not sent: the application has changed a typed array that it got from ${origin}. ` +
+    `${method} was not sent: the application has changed ${origin}. ` +
       `That is a copy of data that the service still uses, so the change is lost. ${HELP}`,
   );
 }

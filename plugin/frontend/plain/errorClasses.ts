@@ -5,13 +5,12 @@ import { ts } from "ts-morph";
 import { findUp } from "../../../decorators/manifest.ts";
 import { distinctBy } from "../../model/lists.ts";
 import type { ModuleExport } from "../../model/plainVerdict.ts";
-import { baseOf } from "../desugar/nodes.ts";
 import { projectFile } from "../desugar/modules.ts";
 import { packageNamedBy } from "../inPlace/foreignNames.ts";
+import { valueExports } from "../syntax/declarationOf.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import type { ServiceClass } from "./serviceClass.ts";
-import { exportOf } from "./topLevel.ts";
 
 /** The types of all exports of a package would take longer than the whole proof. A class that is missed arrives as an `Error`. */
 const LIKELY = /(?:Error|Exception)$/;
@@ -22,13 +21,22 @@ export function errorClassesOf({
   node,
 }: Pick<ServiceClass, "open" | "modules" | "node">): readonly ModuleExport[] {
   const statements = modules.flatMap((file) => [...file.statements]);
-  const own = statements
-    .filter(ts.isClassDeclaration)
-    .filter(
-      (owner) =>
-        owner !== node && baseOf(owner) !== undefined && isErrorType(checker, checker.getTypeAtLocation(owner)),
-    )
-    .flatMap((owner) => exportOf(owner, checker) ?? []);
+  const createsErrors = (symbol: ts.Symbol): boolean =>
+    checker
+      .getTypeOfSymbol(symbol)
+      .getConstructSignatures()
+      .some((signature) => isErrorType(checker, signature.getReturnType()));
+  // A class may also be an expression, the result of a function, or a member of a namespace or a record.
+  const ofModule = (file: ts.SourceFile): readonly ModuleExport[] =>
+    [...valueExports(file, checker)].flatMap(([symbol, name]): readonly ModuleExport[] => {
+      const { valueDeclaration: declaration } = symbol;
+      if (declaration?.getSourceFile() !== file || ts.isFunctionDeclaration(declaration)) return [];
+      const value = { name, path: file.fileName };
+      if (createsErrors(symbol)) return [value];
+      const members = checker.getTypeOfSymbol(symbol).getProperties();
+      const isOwn = ({ valueDeclaration: member }: ts.Symbol): boolean => member?.getSourceFile() === file;
+      return members.filter(isOwn).some(createsErrors) ? [{ ...value, isConstant: true }] : [];
+    });
   const specifiers = statements
     .filter(ts.isImportDeclaration)
     .filter(({ importClause }) => importClause?.phaseModifier !== ts.SyntaxKind.TypeKeyword)
@@ -42,11 +50,6 @@ export function errorClassesOf({
     );
   const ofPackage = (specifier: ts.StringLiteral): readonly ModuleExport[] => {
     const module = checker.getSymbolAtLocation(specifier);
-    const createsErrors = (symbol: ts.Symbol): boolean =>
-      checker
-        .getTypeOfSymbol(symbol)
-        .getConstructSignatures()
-        .some((signature) => isErrorType(checker, signature.getReturnType()));
     const exported = module === undefined ? [] : checker.getExportsOfModule(module);
     const found = exported.filter((symbol) => LIKELY.test(symbol.name) && createsErrors(symbol));
     if (found.length === 0) return [];
@@ -59,5 +62,5 @@ export function errorClassesOf({
     if (resolvedModule === undefined || hasOnlyTypes) return [];
     return found.map(({ name }) => ({ name, package: specifier.text }));
   };
-  return [...own, ...distinctBy(specifiers, ({ text }) => text).flatMap(ofPackage)];
+  return [...modules.flatMap(ofModule), ...distinctBy(specifiers, ({ text }) => text).flatMap(ofPackage)];
 }

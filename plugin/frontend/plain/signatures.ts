@@ -9,6 +9,7 @@ import { valueExports } from "../syntax/declarationOf.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { isPrivateName } from "../syntax/privateNames.ts";
+import { nodesIn } from "../syntax/walk.ts";
 import { createTypeDescriber, named, type TypeDescriber } from "../types/describeType.ts";
 import { handleOf } from "../types/handleOf.ts";
 import { ancestry, isArrowMember, isBehaviour } from "../types/ownClasses.ts";
@@ -23,6 +24,10 @@ export interface CopyNeeds {
   readonly blocker: string | undefined;
   /** The immutable classes whose instances it may hold. */
   readonly classes: readonly ts.ClassDeclaration[];
+  /** The classes without methods whose instances it may hold. */
+  readonly dataClasses?: readonly ts.ClassDeclaration[];
+  /** It may hold a value of Temporal, a URL or a pattern. */
+  readonly hasBuiltIns?: boolean;
   /** Names a package's class without methods that it may hold. No thread can restore that, or know what it hides. */
   readonly packageClass?: string | undefined;
 }
@@ -36,6 +41,9 @@ export interface ServiceParameter {
 
 const CONTAINERS = /^(?:Readonly)?(?:Array|Map|Set)$/;
 const VALUES = new Set(["Date", "Buffer", ...TYPED_ARRAYS]);
+/** See runtime/system/packing/builtInValues.ts. */
+const BUILT_INS =
+  /^(?:Instant|ZonedDateTime|Duration|Plain(?:Date|Time|DateTime|YearMonth|MonthDay)|URL|RegExp|ArrayBuffer)$/;
 /** A generic type may unfold without end. */
 const MOST_TYPES = 5000;
 
@@ -47,8 +55,10 @@ export class ServiceSignatures {
   readonly describer: TypeDescriber;
   /** The immutable classes that cross threads. */
   readonly classes = new Set<ts.ClassDeclaration>();
-  /** The classes that only the objects in results and events show. In an argument, their instances are records. */
-  readonly sentClasses = new Set<ts.ClassDeclaration>();
+  /** The classes without methods that the parameters name. An instance needs its class only if it is sent back. */
+  readonly dataClasses = new Set<ts.ClassDeclaration>();
+  /** Some type that crosses threads gives an array further properties, for which the runtime must then search. */
+  namesArrays = false;
   readonly #known: readonly ts.ClassDeclaration[];
 
   constructor(
@@ -65,7 +75,9 @@ export class ServiceSignatures {
     const { checker } = this.service.open;
     const types = new Set([root]);
     const classes: ts.ClassDeclaration[] = [];
+    const dataClasses: ts.ClassDeclaration[] = [];
     let packageClass: string | undefined;
+    let hasBuiltIns = false;
     const add = (parts: readonly ts.Type[]): void => parts.forEach((part) => types.add(part));
     for (const type of types) {
       if (types.size > MOST_TYPES) return { blocker: "a type that is nested too deeply", classes };
@@ -76,25 +88,37 @@ export class ServiceSignatures {
       if (isCallableType(type)) return { blocker: "a function", classes };
       const symbol = type.getSymbol();
       const libraryName = symbol?.declarations?.some(isOfStandardLibrary) === true ? symbol.name : "";
-      if (VALUES.has(libraryName) || isErrorType(checker, type)) continue;
+      hasBuiltIns ||= BUILT_INS.test(libraryName);
+      if (VALUES.has(libraryName) || BUILT_INS.test(libraryName) || isErrorType(checker, type)) continue;
       if (CONTAINERS.test(libraryName) || checker.isTupleType(type)) {
         add(checker.getTypeArguments(type as ts.TypeReference));
         continue;
       }
       add(checker.getIndexInfosOfType(type).map((index) => index.type));
-      if (checker.isArrayLikeType(type)) continue;
+      if (checker.isArrayLikeType(type)) {
+        // The runtime recognises the results of patterns, which the library declares.
+        const named = type
+          .getProperties()
+          .filter(({ declarations }) => declarations?.some(isOfStandardLibrary) === false);
+        this.namesArrays ||= named.length > 0;
+        add(named.map((property) => checker.getTypeOfSymbol(property)));
+        continue;
+      }
       if (isOfPackage(symbol?.valueDeclaration)) packageClass ??= checker.typeToString(type);
       const properties = type.getProperties();
-      if (properties.some((property) => isBehaviour(property) || isPrivateName(property))) {
-        const family = symbol === undefined ? [] : this.#familyOf(symbol);
-        if (family.length === 0 || !family.every((node) => this.#isRestorable(node, isOnlyRead)))
+      const family = symbol === undefined ? [] : this.#familyOf(symbol);
+      const isKept = (node: ts.ClassDeclaration): boolean =>
+        this.#isExported(node) && this.isRestorable(node, isOnlyRead);
+      if (!properties.some((property) => isBehaviour(property) || isPrivateName(property))) dataClasses.push(...family);
+      else {
+        if (family.length === 0 || !family.every(isKept))
           return { blocker: `an object with methods, of the type \`${checker.typeToString(type)}\``, classes };
         classes.push(...family);
         add(family.map((node) => checker.getTypeAtLocation(node)));
       }
       add(properties.filter((property) => !isBehaviour(property)).map((property) => checker.getTypeOfSymbol(property)));
     }
-    return { blocker: undefined, classes: [...new Set(classes)], packageClass };
+    return { blocker: undefined, classes: [...new Set(classes)], dataClasses, hasBuiltIns, packageClass };
   }
 
   /** Lists a class of the project with its subclasses. */
@@ -106,10 +130,27 @@ export class ServiceSignatures {
     return this.#known.filter((node) => node === symbol.valueDeclaration || extendsIt(node));
   }
 
-  /** Tests whether a copy of the fields, with the prototype, is as good as the instance. */
-  #isRestorable(node: ts.ClassDeclaration, isOnlyRead: boolean): boolean {
+  instanceTypeOf(node: ts.ClassLikeDeclaration): ts.Type {
     const { checker } = this.service.open;
-    const type = checker.getTypeAtLocation(node);
+    return checker.getDeclaredTypeOfSymbol(checker.getTypeAtLocation(node).symbol);
+  }
+
+  #isExported(node: ts.ClassDeclaration): boolean {
+    return valueExports(node.getSourceFile(), this.service.open.checker).has(this.instanceTypeOf(node).symbol);
+  }
+
+  /** Tests whether a thread may import a class that is named only as a type, because its module runs no code. */
+  #mayLoad(node: ts.ClassDeclaration): boolean {
+    const file = node.getSourceFile();
+    const isInert = (statement: ts.Statement): boolean =>
+      ts.isImportDeclaration(statement)
+        ? statement.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword
+        : ts.isDeclarationStatement(statement) && !nodesIn(statement).some(ts.isDecorator);
+    return this.service.modules.includes(file) || file.statements.every(isInert);
+  }
+
+  /** Tests whether a copy of the fields, with the prototype, is as good as the instance. */
+  isRestorable(node: ts.ClassLikeDeclaration, isOnlyRead: boolean): boolean {
     const isFixed = (property: ts.Symbol): boolean => {
       const declaration = property.valueDeclaration;
       if (declaration === undefined || declaration.getSourceFile().isDeclarationFile) return false;
@@ -117,51 +158,43 @@ export class ServiceSignatures {
       if (isOnlyRead || property.flags & ts.SymbolFlags.SetAccessor) return isOnlyRead;
       return isBehaviour(property) || (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
     };
-    return valueExports(node.getSourceFile(), checker).has(type.symbol) && type.getProperties().every(isFixed);
+    return this.instanceTypeOf(node).getProperties().every(isFixed);
   }
 
   /** Says what a copy of some objects needs. Their type may be an interface, which hides their classes. */
-  #copyingObjects(values: Values, declared: readonly ts.ClassDeclaration[], isSent: boolean): CopyNeeds {
+  #copyingObjects(values: Values, declared: readonly ts.ClassDeclaration[]): CopyNeeds {
     const { checker } = this.service.open;
     const classesOf = ({ kind, cells }: AbstractObject): readonly ts.ClassLikeDeclaration[] =>
       [...((kind === "object" && cells.get(PROTOTYPE)?.values) || [])].map(({ node }) => node).filter(ts.isClassLike);
-    const typeOf = (node: ts.ClassLikeDeclaration): ts.Type =>
-      checker.getDeclaredTypeOfSymbol(checker.getTypeAtLocation(node).symbol);
     // The copy of an error omits what it cannot hold.
     const isNoError = (object: AbstractObject): boolean =>
-      !classesOf(object).some((node) => isErrorType(checker, typeOf(node)));
+      !classesOf(object).some((node) => isErrorType(checker, this.instanceTypeOf(node)));
     const objects = [...reachableFrom(values.filter(isNoError), isNoError)];
     if (objects.some(({ kind }) => kind === "function" || kind === "handle"))
       return { blocker: "a function or a handle", classes: [] };
+    const literals = objects.map(({ node }) => node).filter(ts.isObjectLiteralExpression);
+    const hasSymbol = ({ name }: ts.ObjectLiteralElementLike): boolean =>
+      name !== undefined &&
+      ts.isComputedPropertyName(name) &&
+      (checker.getTypeAtLocation(name.expression).flags & ts.TypeFlags.ESSymbolLike) !== 0;
+    const properties = literals.flatMap((literal) => [...literal.properties]);
+    if (properties.some(ts.isAccessor)) return { blocker: "a getter or a setter", classes: [] };
+    if (properties.some(hasSymbol)) return { blocker: "a property whose key is a symbol", classes: [] };
     const classes = new Set(declared);
-    let record: ts.Type | undefined;
     for (const node of new Set(objects.flatMap(classesOf))) {
-      const needs = this.copying(typeOf(node));
+      const needs = this.copying(this.instanceTypeOf(node));
       if (needs.blocker !== undefined) return needs;
-      const known = this.#known.find((other) => other === node);
-      if (known !== undefined && this.#isRestorable(known, isSent)) classes.add(known);
-      else record = typeOf(node);
+      for (const owner of needs.classes) classes.add(owner);
     }
-    // A value that keeps some prototypes must keep all.
-    const blocker =
-      record && classes.size > 0
-        ? `an instance of \`${checker.typeToString(record)}\`, which would lose its class, beside instances that keep theirs`
-        : undefined;
-    return { blocker, classes: [...classes] };
+    return { blocker: undefined, classes: [...classes] };
   }
 
-  /**
-   * Reports a result or an operand of a send that cannot be copied.
-   *
-   * @param isSent A mutable class without methods then keeps its prototype. In a result it is a record, as on a cluster.
-   */
-  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node, isSent = false): void {
+  /** Reports a result or an operand of a send that cannot be copied. */
+  checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node): void {
     const declared = this.copying(type);
     const { blocker, classes } =
-      declared.blocker !== undefined || isScalar(type)
-        ? declared
-        : this.#copyingObjects(values, declared.classes, isSent);
-    for (const owner of classes) (declared.classes.includes(owner) ? this.classes : this.sentClasses).add(owner);
+      declared.blocker !== undefined || isScalar(type) ? declared : this.#copyingObjects(values, declared.classes);
+    for (const owner of classes) this.classes.add(owner);
     if (blocker !== undefined)
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
         label: `this is or holds ${blocker}`,
@@ -195,7 +228,7 @@ export class ServiceSignatures {
   ): Pick<ServiceParameter, "described" | "classes"> {
     const { checker } = this.service.open;
     const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
-    const { blocker, classes } = this.copying(type);
+    const { blocker, classes, dataClasses = [], hasBuiltIns = false } = this.copying(type);
     // A class whose methods only act, such as a client with a `readonly` address, is no value to copy.
     const handle = blocker === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
     if (handle !== undefined) {
@@ -203,7 +236,6 @@ export class ServiceSignatures {
       return { described: { ...named(name, { kind: "number" }, isOptional), handle }, classes: [] };
     }
     const schema = this.describer.describe(type);
-    const isOpaque = JSON.stringify([schema, this.describer.definitions()]).includes('"kind":"opaque"');
     const optional = type
       .getNonNullableType()
       .getProperties()
@@ -217,14 +249,16 @@ export class ServiceSignatures {
         label: `a thread cannot know whether the optional method \`${optional.name}\` exists`,
         help: `make \`${optional.name}\` required, or pass it as an optional argument of its own.`,
       });
-    else if (blocker !== undefined || isOpaque || node.dotDotDotToken !== undefined)
+    else if (blocker !== undefined || node.dotDotDotToken !== undefined)
       this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
-        label: blocker === undefined ? "this type cannot be validated" : `this is or holds ${blocker}`,
+        label: blocker === undefined ? "a method of a service has no rest parameter" : `this is or holds ${blocker}`,
         help: 'pass plain data. An object that must stay with the application is a whole argument, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
       });
     for (const owner of classes) this.classes.add(owner);
+    for (const owner of dataClasses) if (this.#mayLoad(owner)) this.dataClasses.add(owner);
+    const holdsInstances = classes.length > 0 || hasBuiltIns;
     return {
-      described: { ...named(name, schema, mayBeOmitted), ...(classes.length > 0 && { holdsInstances: true }) },
+      described: { ...named(name, schema, mayBeOmitted), ...(holdsInstances && { holdsInstances }) },
       classes,
     };
   }

@@ -52,6 +52,14 @@ export type PayloadReader = (view: DataView) => unknown;
 /** A longer array grows with its elements, because a peer chooses the length. */
 const LONGEST_PREALLOCATED = 4096;
 
+/**
+ * An array of numbers begins as a slice of one of these. V8 would take one from `new Array(size)` to have holes, and give
+ * that slower kind to each array that meets it in the receiver's loops.
+ */
+const [INTEGERS, DOUBLES]: readonly [number[], number[]] = [[0], [0.5]];
+while (INTEGERS.length < LONGEST_PREALLOCATED) INTEGERS.push(0);
+while (DOUBLES.length < LONGEST_PREALLOCATED) DOUBLES.push(0.5);
+
 export function generateReader(layout: PayloadLayout, checks: TypeChecks): PayloadReader {
   const program = new GeneratedProgram();
   const read = new ReaderGenerator(program).readerOf(layout, checks, 0);
@@ -80,7 +88,7 @@ function readRest(record: Record<string, unknown>, count: number, depth: number)
 const SCOPE = {
   ...{ from, finished, readDate, readRest, readUnexpected, ASCII_READERS },
   ...{ readArgument, readAttached, readBuffer, readByte, readBytes, readLength, readMap, readDictionary, readText },
-  ...{ Array, Buffer, Math },
+  ...{ Array, Buffer, Math, DOUBLES, INTEGERS },
 };
 
 /** Begins each generated function. */
@@ -218,9 +226,11 @@ class ReaderGenerator {
 
   #array(elements: PayloadLayout, checks: TypeChecks, depth: number): string {
     const { test, parts } = checks.ofCollection("array");
+    const length = `Math.min(size, ${String(LONGEST_PREALLOCATED)})`;
+    const ofNumbers = `(source[p] === ${String(FLOAT)} ? DOUBLES : INTEGERS).slice(0, ${length})`;
     const body = lines(
       READ_SIZE,
-      `const array = new Array(Math.min(size, ${String(LONGEST_PREALLOCATED)}));`,
+      `const array = ${elements.leaves.has("number") ? ofNumbers : `new Array(${length})`};`,
       forEachIndex(
         "size",
         "let value;",

@@ -22,6 +22,7 @@ import { out, reserveItem } from "./output.ts";
 import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
 import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
 import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
+import { isLeaf } from "./treeWalk.ts";
 import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 import { writeByteArray, writeDate, writeHead, writeName, writeNumber, writeText } from "./writeLeaves.ts";
 
@@ -39,9 +40,15 @@ const LONGEST_REPEATED = 16 * 1024;
  */
 export type WriterTask = "repeats" | "outline";
 
-export function generateWriter(layout: PayloadLayout, checks: TypeChecks, task?: WriterTask): PayloadWriter {
+/** @param needsTree It refuses what `out.tree` finds to be no tree. The root is the runtime's own record. */
+export function generateWriter(
+  layout: PayloadLayout,
+  checks: TypeChecks,
+  task?: WriterTask,
+  needsTree = false,
+): PayloadWriter {
   const program = new GeneratedProgram();
-  const code = new WriterGenerator(program).codeOf(layout, checks, "value", 0);
+  const code = new WriterGenerator(program, needsTree).codeOf(layout, checks, "value", 0, true);
   const body = lines(
     code.gather,
     RESERVE,
@@ -56,6 +63,7 @@ export function generateWriter(layout: PayloadLayout, checks: TypeChecks, task?:
 
 /** Writes a value for which there is no generated code, and counts its bytes. */
 export function writeUnexpected(position: number, value: unknown, depth = 0): number {
+  if (out.tree?.isTree(value, out.depth + depth) === false) throw REFUSED;
   const before = position - out.start;
   const end = writeValue(position, value, out.depth + depth);
   out.unexpectedBytes += end - out.start - before;
@@ -69,7 +77,7 @@ function writeUnknownName(position: number, name: string): number {
 
 /** Tests for a record that may be sent, but is not a literal of this realm. */
 function isOtherRecord(value: object): boolean {
-  return kindOf(value) === "record" && admitsRecord(value, out.rules.admits);
+  return kindOf(value) === "record" && (out.tree?.isRecord(value) ?? admitsRecord(value, out.rules.admits));
 }
 
 /** Writes the head of a record into the one byte that was left for it at `offset`, and returns the record's end. */
@@ -87,7 +95,7 @@ function closeRecord(position: number, offset: number, size: number): number {
 }
 
 const SCOPE = {
-  ...{ out, reserveItem, closeRecord, hasGetter, isDate, isOtherRecord, kindOf, OMITTED, REFUSED, VIEWED },
+  ...{ out, reserveItem, closeRecord, hasGetter, isDate, isLeaf, isOtherRecord, kindOf, OMITTED, REFUSED, VIEWED },
   ...{ writeArrayHead, writeMap, writeRecord, writeUnexpected, writeUnknownName },
   ...{ writeByteArray, writeDate, writeNumber, writeText },
   ...{ Array, Buffer, Date, Math, Object, Uint8Array },
@@ -111,15 +119,21 @@ interface Code {
 
 class WriterGenerator {
   readonly #program: GeneratedProgram;
+  readonly #needsTree: boolean;
 
-  constructor(program: GeneratedProgram) {
+  constructor(program: GeneratedProgram, needsTree: boolean) {
     this.#program = program;
+    this.#needsTree = needsTree;
   }
 
   /** @param value The variable that holds the value. */
-  codeOf(layout: PayloadLayout, checks: TypeChecks, value: string, depth: number): Code {
+  codeOf(layout: PayloadLayout, checks: TypeChecks, value: string, depth: number, isRoot = false): Code {
     const { record } = layout;
-    const branches = [...layout.leaves].sort().map((kind) => leafBranch(kind, checks, value));
+    const branches = [...layout.leaves].sort().map((kind) => {
+      const branch = leafBranch(kind, checks, value);
+      if (kind !== "date" && kind !== "bytes") return branch;
+      return this.#needsTree ? this.#visiting(value, [`${branch[0]} && isLeaf(${value})`, branch[1]]) : branch;
+    });
     branches.push(...this.#collectionBranches(layout, checks, value, depth));
     const otherwise = `p = writeUnexpected(p, ${value}, ${String(depth)});`;
     const ofLeaf = `(typeof ${value} === "object" && ${value} !== null ? OMITTED : ${value})`;
@@ -127,12 +141,20 @@ class WriterGenerator {
       return { gather: "", write: firstOf(branches, otherwise), leaves: [value], outline: ofLeaf };
     const isRecord = this.#program.name("isRecord");
     const { gather, write, leaves, outline } = this.#fixedRecord(record.fields, checks, value, isRecord, depth);
+    const ofRecord: Branch = [isRecord, write];
     return {
       gather,
-      write: firstOf([[isRecord, write], ...branches], otherwise),
+      write: firstOf([isRoot ? ofRecord : this.#visiting(value, ofRecord), ...branches], otherwise),
       leaves: [...leaves, isRecord, `(${isRecord} ? undefined : ${value})`],
       outline: `(${isRecord} ? ${outline} : ${ofLeaf})`,
     };
+  }
+
+  #visiting(value: string, [test, body]: Branch): Branch {
+    if (!this.#needsTree) return [test, body];
+    const before = this.#program.name("before");
+    const leave = `if (!out.tree.leave(${value}, ${before})) throw REFUSED;`;
+    return [test, lines(`const ${before} = out.tree.count;`, body, leave)];
   }
 
   #fixedRecord(
@@ -192,7 +214,10 @@ class WriterGenerator {
     const branches: Branch[] = [];
     if (elements !== undefined) {
       const isArray = `Array.isArray(${value}) && ${value}[VIEWED] === undefined && Object.getPrototypeOf(${value}) === Array.prototype`;
-      branches.push([isArray, `p = ${this.#array(elements, checks, depth)}(p, ${value});`]);
+      branches.push([
+        this.#needsTree ? `${isArray} && !("groups" in ${value})` : isArray,
+        `p = ${this.#array(elements, checks, depth)}(p, ${value});`,
+      ]);
     }
     if (record?.form === "optional")
       branches.push([isRecordTest(value), `p = ${this.#optionalRecord(record.fields, checks, depth)}(p, ${value});`]);
@@ -205,11 +230,10 @@ class WriterGenerator {
       branches.push([isRecordTest(value), entries("dictionary", "writeRecord", record.values)]);
     if (mapValues !== undefined)
       branches.push([`${isObjectTest(value)} && kindOf(${value}) === "map"`, entries("map", "writeMap", mapValues)]);
-    if (recursion !== undefined) {
-      const write = this.#program.defineOnce(recursion, "writeNode", () => this.#writerOf(recursion, NO_CHECKS, 0));
-      branches.push(recursionBranch("out", checks, depth, [isObjectTest(value), `p = ${write}(p, ${value});`]));
-    }
-    return branches;
+    const visiting = branches.map((branch) => this.#visiting(value, branch));
+    if (recursion === undefined) return visiting;
+    const write = this.#program.defineOnce(recursion, "writeNode", () => this.#writerOf(recursion, NO_CHECKS, 0));
+    return [...visiting, recursionBranch("out", checks, depth, [isObjectTest(value), `p = ${write}(p, ${value});`])];
   }
 
   /** Returns the source of a function that writes and checks one value. */
@@ -229,7 +253,8 @@ class WriterGenerator {
       "const { length } = array;",
       "p = writeArrayHead(p, length);",
       "for (let index = 0; index < length; index++) {",
-      "const value = array[index];",
+      // See `writeArray` of the general routine.
+      "const value = array.at(index);",
       "if (value === undefined && !(index in array)) throw REFUSED;",
       this.#statements(elements, parts, depth + 1),
       "}",

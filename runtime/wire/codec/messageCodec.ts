@@ -13,12 +13,13 @@ import { Learner } from "./learner.ts";
 import { completed } from "./outline.ts";
 import { anticipate, begin, finish, out } from "./output.ts";
 import { configure, whole } from "./payloadDecoder.ts";
-import { explained } from "./payloadEncoder.ts";
-import { PayloadError } from "./payloadError.ts";
+import { explained, REFUSED } from "./payloadEncoder.ts";
+import { PayloadError, PayloadTooLarge } from "./payloadError.ts";
 import type { PayloadRules } from "./payloadRules.ts";
 import { HEADROOM } from "./plainData.ts";
 import { from, seek } from "./readLeaves.ts";
 import { isSharedCopy } from "./sharedCopies.ts";
+import type { TreeWalk } from "./treeWalk.ts";
 import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 
 /** The functions for the current layout. Each is generated when it is first needed. */
@@ -27,11 +28,13 @@ class Code {
   readChecked: PayloadReader | undefined;
   write: PayloadWriter | undefined;
   writeChecked: PayloadWriter | undefined;
+  writeTree: PayloadWriter | undefined;
+  outlineTree: PayloadWriter | undefined;
   append: PayloadWriter | undefined;
 
   constructor(reader?: PayloadReader, writer?: PayloadWriter) {
     this.read = this.readChecked = reader;
-    this.write = this.writeChecked = this.append = writer;
+    this.write = this.writeChecked = this.writeTree = this.outlineTree = this.append = writer;
   }
 }
 
@@ -45,6 +48,8 @@ export class MessageCodec {
   checks: TypeChecks = NO_CHECKS;
   /** True if the latest call of either method has shown that its payload passes them, and every other test of input. */
   isProven = false;
+  /** For `Packing`: the number of further payloads that it tests before it writes them. */
+  doubts = 0;
   readonly #compared: readonly ValuePath[];
   readonly #learner = new Learner();
   #code = GENERAL_CODE;
@@ -80,11 +85,36 @@ export class MessageCodec {
   writeChecked(value: unknown, rules: PayloadRules): { readonly encoded: Encoded; readonly payload: unknown } {
     const writer = (this.#code.writeChecked ??= generateWriter(this.#learner.layout, this.checks, "outline"));
     const encoded = this.#encode(writer, value, rules);
-    const { outline } = out;
-    out.outline = undefined;
+    const outline = this.takeOutline();
     this.isProven = out.unexpectedBytes === 0 && !out.isUnproven && !out.isUnusual;
     const isReady = out.isOutlineComplete || !this.isProven;
     return isReady ? { encoded, payload: outline } : new OutlinedPayload(this, encoded, outline);
+  }
+
+  /**
+   * Like {@link write}, but returns undefined unless the payload is a tree of plain data.
+   *
+   * @param outlines Leaves the outline of the payload for {@link takeOutline}.
+   */
+  writeTree(value: unknown, rules: PayloadRules, tree: TreeWalk, outlines = false): Encoded | undefined {
+    const [code, { layout }] = [this.#code, this.#learner];
+    const writer = outlines
+      ? (code.outlineTree ??= generateWriter(layout, NO_CHECKS, "outline", true))
+      : (code.writeTree ??= generateWriter(layout, NO_CHECKS, undefined, true));
+    try {
+      return this.#encode(writer, value, rules, tree);
+    } catch (error) {
+      // The writer follows a cycle until it is nested too deeply, or too large.
+      if (error === REFUSED || (error instanceof PayloadTooLarge && !tree.restarted().isTree(value))) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns the outline of the latest payload, if its writer has made one. */
+  takeOutline(): unknown {
+    const { outline } = out;
+    out.outline = undefined;
+    return outline;
   }
 
   /** Writes a value as one of the items of a larger payload, and returns the next position. */
@@ -132,16 +162,18 @@ export class MessageCodec {
     return (this.#code.read ??= generateReader(this.#learner.layout, NO_CHECKS));
   }
 
-  #encode(writer: PayloadWriter, value: unknown, rules: PayloadRules): Encoded {
+  #encode(writer: PayloadWriter, value: unknown, rules: PayloadRules, tree?: TreeWalk): Encoded {
     const start = begin(rules);
+    if (tree !== undefined) out.tree = tree;
     let encoded: Encoded;
     try {
       const end = writer(anticipate(start, this.#lastSize), value);
       if (typeof end !== "number") return end;
       encoded = finish(end);
     } catch (error) {
-      throw explained(error, value);
+      throw tree === undefined ? explained(error, value) : error;
     } finally {
+      out.tree = undefined;
       out.isBusy = false;
     }
     this.#lastSize = encoded.end - encoded.start;

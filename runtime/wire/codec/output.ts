@@ -9,6 +9,7 @@ import { AttachmentList, type Attachment } from "./attachments.ts";
 import { ByteBlock, type Encoded } from "./block.ts";
 import { PayloadTooLarge } from "./payloadError.ts";
 import { UNRESTRICTED } from "./payloadRules.ts";
+import type { TreeWalk } from "./treeWalk.ts";
 
 const BLOCK_BYTES = 64 * 1024;
 /** The room after the limit. A property's name and a short value fit in it, so they need only one test together. */
@@ -37,6 +38,8 @@ class Output {
   /** The number of bytes that generated code has left to the general routine. */
   unexpectedBytes = 0;
   attachments: AttachmentList | undefined;
+  /** Present while a writer runs that must refuse all but a tree. */
+  tree: TreeWalk | undefined;
   /** See outline.ts. The caller that has asked for it takes it from here. */
   outline: unknown;
   isOutlineComplete = false;

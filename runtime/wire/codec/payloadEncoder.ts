@@ -206,11 +206,15 @@ export function hasGetter(record: object, names: readonly string[]): boolean {
   return false;
 }
 
+/**
+ * Reads with `at`, because V8 optimizes an `array[index]` that has seen several kinds of elements by converting each
+ * array to the most general kind. The author's arrays of doubles would then hold boxed numbers for good.
+ */
 function writeArray(start: number, array: readonly unknown[], depth: number): number {
   const { length } = array;
   let position = writeArrayHead(start, length);
   for (let index = 0; index < length; index++) {
-    const element = array[index];
+    const element = array.at(index);
     if (element === undefined && !(index in array)) throw REFUSED;
     position = writeValue(position, element, depth + 1);
   }

@@ -36,6 +36,13 @@ export function explainRefusal(payload: unknown, rules: PayloadRules): PayloadEr
   return new PayloadError(fault ?? "payload changed while it was being encoded: it contains a computed value.");
 }
 
+/** Describes a function, a symbol or an instance that has no copy. */
+export function describeFault(value: unknown, path: string): string {
+  if (typeof value !== "object" || value === null)
+    return `${path} is a ${typeof value}, and messages carry plain data only.`;
+  return kindOf(value) === "record" ? describeHiding(value, path) : describeInstance(value, path);
+}
+
 /** Describes the first unserializable value within `value`, or returns undefined if there is none. */
 function findFault(value: unknown, path: string, walk: Walk): string | undefined {
   switch (typeof value) {
@@ -46,9 +53,8 @@ function findFault(value: unknown, path: string, walk: Walk): string | undefined
     case "string":
       return undefined;
     case "function":
-      return `${path} is a function, and messages carry plain data only.`;
     case "symbol":
-      return `${path} is a symbol, and messages carry plain data only.`;
+      return describeFault(value, path);
     case "object":
       return value === null ? undefined : findFaultInObject(value, path, walk);
   }

@@ -8,12 +8,13 @@ import { FragmentIntake } from "./fragmentIntake.ts";
 
 export const clientBarriers: ClientBarriers = {
   createFences,
-  createIntake: ({ roles, table }, instance, onDrop) =>
+  createIntake: ({ roles, table, packing }, instance, onDrop) =>
     new FragmentIntake({
       instance,
       role: roles.get(instance.role) as DeployedRole,
       replies: sealedReplies(table),
       counters: { fragments: 0, fragmentsDropped: 0 },
+      packing,
       keep: detach,
       onDrop,
     }),

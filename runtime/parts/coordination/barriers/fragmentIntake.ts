@@ -1,5 +1,6 @@
 /** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
 import type { ChannelCounters, ChannelsOptions } from "../../../host/interfaces/coordinationPart.ts";
+import type { Packing } from "../../../system/packing.ts";
 import { encodeLostReply, encodeOversizedReply } from "../../../system/substituteReplies.ts";
 import { PayloadTooLarge } from "../../../wire/codec/payloadError.ts";
 import type { Message } from "../../../wire/message.ts";
@@ -13,6 +14,8 @@ export interface FragmentIntakeOptions extends Pick<
   "instance" | "role" | "replies" | "onDrop" | "keep"
 > {
   readonly counters: Pick<ChannelCounters, "fragments" | "fragmentsDropped">;
+  /** Present in the application of a service on threads. */
+  readonly packing?: Packing | undefined;
 }
 
 export class FragmentIntake {
@@ -56,7 +59,7 @@ export class FragmentIntake {
       message.with({ payload, fragment: undefined, fragmentsOf: fragments });
     const payloads = fragments.map((fragment) => fragment.payload);
     try {
-      return whole(mergePayloads(payloads, columns, isReply));
+      return whole(mergePayloads(payloads, columns, isReply, this.#options.packing));
     } catch (error) {
       if (isReply && error instanceof PayloadTooLarge) return whole(encodeOversizedReply());
       return this.#drop(fragments, error instanceof Error ? error.message : String(error));

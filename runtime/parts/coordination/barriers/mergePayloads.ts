@@ -1,6 +1,7 @@
+import type { Packing } from "../../../system/packing.ts";
 import { decodePayload } from "../../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../wire/codec/payloadEncoder.ts";
-import { limitedTo } from "../../../wire/codec/payloadRules.ts";
+import { limitedTo, UNRESTRICTED } from "../../../wire/codec/payloadRules.ts";
 import { MAX_PAYLOAD_BYTES } from "../../../wire/message.ts";
 import { kindOf } from "../../../wire/codec/plainData.ts";
 import type { MergedColumn } from "../../../wire/routing/routingTable.ts";
@@ -12,14 +13,23 @@ import type { MergedColumn } from "../../../wire/routing/routingTable.ts";
  *
  * @param fragments At least one encoded payload, in partition order.
  * @param isReply The first rejection among the fragments then stands for the whole.
+ * @param packing Restores the fragments of a reply that are packed, and packs the whole.
  * @throws Error when the payloads are incompatible, and PayloadTooLarge when the result could not be sent on.
  */
 export function mergePayloads(
   fragments: readonly Uint8Array[],
   columns: readonly MergedColumn[],
   isReply = false,
+  packing?: Packing,
 ): Uint8Array {
-  const payloads = fragments.map((bytes) => decodePayload(bytes));
+  const decoded = fragments.map((bytes) => decodePayload(bytes));
+  const packs = decoded.map((payload) => valueAt(payload, ["packed"]) as Uint8Array | undefined);
+  const restoring = isReply && packs.some((packed) => packed !== undefined) ? packing : undefined;
+  const payloads = packs.map((packed, index) =>
+    restoring && packed ? { value: restoring.unpack(packed) } : decoded[index],
+  );
+  const encode = (payload: unknown, rules = UNRESTRICTED): Uint8Array =>
+    encodePayload(restoring === undefined ? payload : { packed: restoring.pack(valueAt(payload, ["value"])) }, rules);
   const rejection = isReply
     ? fragments.find((_, index) => valueAt(payloads[index], ["error"]) ?? valueAt(payloads[index], ["whole"]))
     : undefined;
@@ -29,11 +39,11 @@ export function mergePayloads(
     const all = unite(pieces, column);
     return all === undefined ? payload : withValueAt(payload, column.path, all);
   }, payloads[0]);
-  const skeleton = payloads.map((payload) => skeletonOf(payload, columns));
+  const skeleton = payloads.map((payload) => encode(skeletonOf(payload, columns)));
   if (skeleton.some((other) => Buffer.compare(other, skeleton[0] ?? other) !== 0)) {
     throw new Error("The fragments of a message differ outside their sealed columns.");
   }
-  return encodePayload(merged, limitedTo(MAX_PAYLOAD_BYTES));
+  return encode(merged, limitedTo(MAX_PAYLOAD_BYTES));
 }
 
 function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unknown {
@@ -46,18 +56,18 @@ function unite(pieces: readonly unknown[], { path, order }: MergedColumn): unkno
   if (pieces.every((piece): piece is Set<unknown> => piece instanceof Set))
     return new Set(sorted(pieces.flatMap((piece) => [...piece])));
   if (pieces.every(isRecord)) {
-    return Object.fromEntries(sorted(pieces.flatMap((piece) => Object.entries(piece))));
+    const record = Object.fromEntries(sorted(pieces.flatMap((piece) => Object.entries(piece))));
+    return Object.setPrototypeOf(record, Reflect.getPrototypeOf(pieces[0] ?? {}));
   }
   throw new Error(`The fragments of a message do not hold collections of one kind in ${path.join(".")}.`);
 }
 
-/** Encodes a payload with null in place of its sealed columns. */
-function skeletonOf(payload: unknown, columns: readonly MergedColumn[]): Uint8Array {
-  const skeleton = columns.reduce(
+/** Returns a payload with null in place of its sealed columns. */
+function skeletonOf(payload: unknown, columns: readonly MergedColumn[]): unknown {
+  return columns.reduce(
     (rest, { path }) => (valueAt(payload, path) === undefined ? rest : withValueAt(rest, path, null)),
     payload,
   );
-  return encodePayload(skeleton);
 }
 
 function valueAt(payload: unknown, path: readonly string[]): unknown {

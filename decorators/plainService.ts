@@ -42,10 +42,13 @@ export interface PlainService<Value = unknown> {
   /** The top-level loggers and metrics. The threads pass their calls to the application's copies. */
   readonly sinks: readonly PlainSink<Value>[];
   /**
-   * The exported classes whose instances keep their prototypes in a copy: immutable values, and errors. That of a package
-   * is a pair of its namespace and its name, which only the declarations may have.
+   * The exported classes whose instances keep their prototypes in a copy: values, and errors. That of a package is a
+   * pair of its namespace and its name, which only the declarations may have. `{ constant }` is an export whose objects keep
+   * their identity on the way to the application.
    */
   readonly classes: readonly Value[];
+  /** A type in its signatures gives an array further properties. */
+  readonly namesArrays?: true;
   /** Says which other instances may arrive as records. Absent if the project has no classes that matter. */
   readonly records?: Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "inputClasses"> & {
     /** See {@link ProtocolSchema.importedClasses}. */
@@ -60,7 +63,7 @@ export interface HostedLinks<Value = unknown> extends Pick<PlainService<Value>, 
 }
 
 export interface PlainParameter extends NamedSchema {
-  /** Its type mentions an immutable class, for which `schema` describes the fields. */
+  /** Its type mentions an immutable class, for which `schema` describes the fields, or a built-in one such as `URL`. */
   readonly holdsInstances?: true;
 }
 

@@ -113,7 +113,7 @@ function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceV
   const [{ name, node }, { root }] = [declaration, open];
   const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
   if (verdict.kind === "ineligible")
-    return { ...declared, reason: verdict.reason, ...(verdict.state && { state: verdict.state }) };
+    return { ...declared, reason: verdict.reason, sent: verdict.sent, ...(verdict.state && { state: verdict.state }) };
   if (verdict.kind === "refused") {
     const methodAt = (span: Span): string | undefined =>
       node

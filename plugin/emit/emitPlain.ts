@@ -45,6 +45,7 @@ function withReferences(name: string, service: PlainService<ModuleExport>, refer
 
 /** A named import would keep the module from loading if only the declarations of the package have that name. */
 export function printClass(value: ModuleExport, refer: Refer): Expression {
+  if (value.isConstant === true) return new Expression(`{ constant: ${refer(value, localNameOf(value))} }`);
   if (value.package === undefined) return new Expression(refer(value, localNameOf(value)));
   const words = value.package.match(/[a-z\d]+/gi) ?? [];
   const local = `errorsOf${words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join("")}`;

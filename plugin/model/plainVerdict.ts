@@ -8,6 +8,8 @@ export interface ModuleExport {
   readonly path?: string;
   /** An import specifier. */
   readonly package?: string;
+  /** See `PlainService.classes`. */
+  readonly isConstant?: true;
 }
 
 /** `Diagnostic` is a parameter because the diagnostics lie above the model. */
@@ -26,6 +28,11 @@ export type ProofOutcome<Diagnostic> = {
       readonly promised: readonly string[];
     }
   /** The service is hosted, or wrongly declared, so the passes for roles check it. */
-  | { readonly kind: "ineligible"; readonly reason: string; readonly state?: CopiedState | undefined }
+  | {
+      readonly kind: "ineligible";
+      readonly reason: string;
+      readonly state?: CopiedState | undefined;
+      readonly sent?: readonly ModuleExport[] | undefined;
+    }
   | { readonly kind: "refused"; readonly diagnostics: readonly Diagnostic[] }
 );

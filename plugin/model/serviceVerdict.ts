@@ -29,6 +29,8 @@ export interface HostedService extends DeclaredService {
   /** The declaration that makes it hosted. */
   readonly reason: string;
   readonly state?: CopiedState;
+  /** The exported classes and constants that its copies may hold. */
+  readonly sent?: readonly ModuleExport[] | undefined;
 }
 
 /** It does not say that it is hosted, and cannot run plain. */
@@ -36,6 +38,7 @@ export interface RefusedService extends DeclaredService {
   readonly plain?: never;
   readonly reason?: never;
   readonly state?: never;
+  readonly sent?: never;
   readonly decorator: Span;
   /** The place of each refusal, and the method in which that lies. */
   readonly refusals: readonly { readonly span: Span; readonly method: string | undefined }[];

@@ -7,7 +7,7 @@ import { MAIN } from "../system/defaultRouting.ts";
 import { Packing } from "../system/packing.ts";
 import type { RewrittenSystem } from "../system/system.ts";
 import { selectHosted } from "./selectService.ts";
-import { sendingHandles } from "./sendArguments.ts";
+import { refusingAliases, sendingHandles } from "./sendArguments.ts";
 import { APPLICATION, asRewrite, callsOf } from "./serviceClient.ts";
 import { methodsOf } from "./serviceMethods.ts";
 import { keepObjects, type ServiceStart, type StartedService } from "./serviceStart.ts";
@@ -20,7 +20,6 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
   const own = schema?.roles[name];
   const { application, copies, emitter, configuration, contextOf } = keepObjects(start, {
     parameters: own?.parameters ?? [],
-    definitions: schema?.definitions ?? {},
     state: built.hosted?.[name]?.state,
     sinks,
     packing,
@@ -36,7 +35,9 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
   const methods = methodsOf(role, (method) => {
     const call = callOf(method);
     const parameters = parametersOf(own, method);
-    return call && copies.guard(method, sendingHandles(method, parameters, contextOf(method), call));
+    const send = call && sendingHandles(method, parameters, contextOf(method), call);
+    const isUnchanged = schema?.payloads?.[`${name}.${method}`]?.includes("frozen") === true;
+    return send && copies.guard(method, isUnchanged ? send : refusingAliases(method, parameters, send));
   });
   callRecorder()?.recordService(methods, name, args);
   const keys = Object.values(handlers).flatMap(({ by }) => by?.replaceAll(/\bm\./g, "") ?? []);

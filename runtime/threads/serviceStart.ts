@@ -1,7 +1,6 @@
 /** The steps that the starts of a plain and of a hosted service share. */
 import { EventEmitter } from "node:events";
 import type { CopiedState, PlainParameter, PlainSink } from "../../decorators/plainService.ts";
-import type { Definitions } from "../../decorators/schema.ts";
 import type { Lifetime } from "../client/serviceHandle.ts";
 import type { Packing } from "../system/packing.ts";
 import type { NodeClass } from "../system/system.ts";
@@ -38,7 +37,6 @@ export interface StartedService {
 interface Crossing {
   /** Those of the constructor. */
   readonly parameters: readonly PlainParameter[];
-  readonly definitions: Definitions;
   readonly sinks: readonly PlainSink<unknown>[];
   readonly state: CopiedState | undefined;
   readonly packing: Packing;
@@ -57,11 +55,11 @@ export interface ServiceObjects {
 /**
  * Collects the objects that stay with the application.
  *
- * @throws Error when an argument of the constructor lacks its type.
+ * @throws Error when an argument of the constructor has no copy.
  */
 export function keepObjects(
   { role, name, args = [], log }: ServiceStart,
-  { parameters, definitions, sinks, state, packing }: Crossing,
+  { parameters, sinks, state, packing }: Crossing,
   portOf?: ApplicationOptions["portOf"],
 ): ServiceObjects {
   const emitter = role.prototype instanceof EventEmitter ? new EventEmitter() : undefined;
@@ -70,11 +68,13 @@ export function keepObjects(
   const application = new ApplicationObjects({ ...own, service: name, packing, copies, log });
   const contextOf = (member: string): ArgumentContext => ({
     objects: application,
-    packing,
-    definitions,
     callsOf: (index) => copies.callsOf(member, index),
   });
   const converted = converterOf(parameters, contextOf("constructor"), Infinity)?.(args) ?? [];
+  // The start of a thread copies the others by structured clone, which also carries a `KeyObject`.
   const configuration = [...converted, ...args.slice(converted.length)];
+  for (const [index, { name: parameter, holdsInstances }] of parameters.entries())
+    if (holdsInstances === true)
+      configuration[index] = packing.packAs(args[index], { name: parameter, isReceived: true });
   return { application, copies, emitter, configuration, contextOf };
 }

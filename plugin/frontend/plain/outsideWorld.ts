@@ -121,7 +121,7 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
     for (const operand of operandsOf(node).filter(
       (argument) => !facts.valuesOf(argument).some((value) => objects.has(value)),
     ))
-      signatures.checkCopy(checker.getTypeAtLocation(operand), facts.valuesOf(operand), "this argument", operand, true);
+      signatures.checkCopy(checker.getTypeAtLocation(operand), facts.valuesOf(operand), "this argument", operand);
   for (const { node, objects } of facts.effects("sink", "call"))
     for (const operand of objects.size > 0 ? operandsOf(node) : [])
       if (isCallableType(checker.getTypeAtLocation(operand)))

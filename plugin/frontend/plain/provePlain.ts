@@ -22,6 +22,7 @@ import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses, readsEnvironment } from "./outsideWorld.ts";
 import { findImpureCalls } from "./pureCalls.ts";
 import { Refusals } from "./refusals.ts";
+import { findSentExports } from "./sentExports.ts";
 import {
   readServiceClass,
   resultTypeOf,
@@ -55,9 +56,10 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       : { kind: "ineligible", reason: hostedBecause, state: everyCopyAsState(service, parameters), errors: [] };
   const state = findCopiedState(facts, parameters);
   const catches = findErrors(facts, parameters);
+  const sent = findSentExports(facts, signatures);
   if (hostedBecause !== undefined) {
     const errors = [...findOutParameters(facts, parameters), ...catches, ...findAwaitedVoidCalls(facts)];
-    return { kind: "ineligible", reason: hostedBecause, state, errors };
+    return { kind: "ineligible", reason: hostedBecause, state, sent: sent.listed, errors: [...errors, ...sent.errors] };
   }
 
   const topLevels = new TopLevels(facts, signatures, refusals);
@@ -121,6 +123,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     );
   const diagnostics = [
     ...refusals.diagnostics,
+    ...sent.errors,
     ...writes.filter(({ isCertain }) => !isCertain).map(({ diagnostic }) => diagnostic),
   ];
   if (diagnostics.length > 0) return refuse(diagnostics);
@@ -140,11 +143,11 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     constants: topLevels.constants,
     sinks: topLevels.sinks,
     classes: [
-      ...[...new Set([...signatures.classes, ...signatures.sentClasses])].flatMap(
-        (node) => exportOf(node, open.checker) ?? [],
-      ),
+      ...[...signatures.classes].flatMap((node) => exportOf(node, open.checker) ?? []),
+      ...sent.listed,
       ...errorClassesOf(service),
     ],
+    ...(signatures.namesArrays && { namesArrays: true }),
   };
   return {
     kind: "proved",

@@ -1,5 +1,6 @@
 /** Keeps the classes and constants of a thread that runs handlers as the compiler has analysed them. */
 import { markConstant } from "../fixedObjects.ts";
+import { isVector } from "../isVector.ts";
 import { threadOwner } from "../owner.ts";
 import { ChangeWatch } from "./changeWatch.ts";
 import { partsOfConstant } from "./constantParts.ts";
@@ -28,9 +29,10 @@ export function guardCode(code: Code, owner = threadOwner()): ChangeWatch | unde
   const constants = code.constants.flatMap(partsOfConstant);
   const roles = code.frozenRoles.flatMap(partsOfRole);
   const isOwn = owner !== "application";
-  if (isOwn) for (const part of constants) freeze(part);
-  for (const { object } of constants) if (!isCode(object)) markConstant(object, isOwn);
-  const watched = [...roles, ...constants.filter(({ object }) => !isOwn || isCode(object))];
+  const isFrozen = (object: object): boolean => isOwn && !isVector(object);
+  for (const part of constants) if (isFrozen(part.object)) freeze(part);
+  for (const { object } of constants) if (!isCode(object)) markConstant(object, isFrozen(object));
+  const watched = [...roles, ...constants.filter(({ object }) => !isFrozen(object) || isCode(object))];
   const watch = watched.length === 0 ? undefined : new ChangeWatch(watched);
   watches.set(code, watch);
   return watch;

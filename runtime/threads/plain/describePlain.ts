@@ -5,8 +5,8 @@
 import { EventEmitter } from "node:events";
 import type { AnyClass } from "../../../decorators/binding.ts";
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
-import type { PlainMethod, PlainParameter, PlainService } from "../../../decorators/plainService.ts";
-import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
+import type { PlainMethod, PlainService } from "../../../decorators/plainService.ts";
+import type { HandlerSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import { handlesOf } from "../../../decorators/schemaTests.ts";
 import type { ModuleConstant } from "../../state/constants/moduleConstant.ts";
 import { errorClassesOf } from "../../system/errors.ts";
@@ -69,8 +69,11 @@ export function describePlain(service: PlainService): PlainDescription {
   const roleSchema = roleSchemaOf(service);
   const schema = schemaOf(name, roleSchema, service);
   const tests = classTestsOf(schema);
-  const [packing, rules] = [new Packing(service.classes, schema), senderRulesOf(tests)];
-  const common = { packing, errors: errorClassesOf([], []), hides: tests.hides, isMerged: false };
+  const [packing, rules] = [
+    new Packing(service.classes, schema, { namesArrays: service.namesArrays }),
+    senderRulesOf(tests),
+  ];
+  const common = { packing, errors: errorClassesOf([], []), hides: tests.hides };
   const formatOf = (message: string, isOfPort: boolean): ReplyFormat => {
     const own = isOfPort ? rules.answer : rules.server;
     const threadRules = { ...own, attaches: true };
@@ -115,20 +118,15 @@ function orderedBy({ route }: PlainMethod): readonly string[] {
 
 function roleSchemaOf({ methods, parameters }: PlainService): RoleSchema {
   const handlerOf = (method: PlainMethod): HandlerSchema => ({
-    payload: { kind: "object", properties: method.parameters.map(onTheWire) },
+    payload: { kind: "object", properties: method.parameters },
     senders: [SERVICE_CLIENT],
   });
   const handlers = Object.fromEntries(Object.entries(methods).map(([name, method]) => [name, handlerOf(method)]));
-  return { external: false, parameters: parameters.map(onTheWire), durable: {}, handlers };
+  return { external: false, parameters, durable: {}, handlers };
 }
 
 function schemaOf(name: string, role: RoleSchema, { definitions, records }: PlainService): ProtocolSchema {
   const { imported = [], ...classes } = records ?? {};
   const importedClasses = (): readonly AnyClass[] => imported as readonly AnyClass[];
   return { roles: { [name]: role }, definitions, ...classes, importedClasses };
-}
-
-/** The caller validates an argument with instances before it packs that. */
-function onTheWire(parameter: PlainParameter): NamedSchema {
-  return parameter.holdsInstances === true ? { name: parameter.name, schema: { kind: "unknown" } } : parameter;
 }

@@ -53,7 +53,7 @@ export class PlainInstance implements KeyRules {
     this.#redirectSinks();
     const role = description.role as new (...values: unknown[]) => object;
     const binding = { port: (name: string, deadline = Infinity) => this.#portOf(name, deadline) } as NodeBinding;
-    this.object = withBinding(binding, () => new role(...this.#receive(service.parameters, configuration)));
+    this.object = withBinding(binding, () => new role(...this.#configure(service.parameters, configuration)));
     callbacks.redirectEvents(this.object);
     this.spanning = new SpanningCalls({ fields, packing, admits: rules.server.admits, partition, partitions, send });
     this.#methods = description.methods.map((method) => this.#methodOf(method));
@@ -76,9 +76,10 @@ export class PlainInstance implements KeyRules {
 
   /** Returns a copy of the arguments of a call, for a predictor. */
   argumentsOf(entry: Entry): readonly unknown[] {
-    const { parameters, names, codec } = this.#options.description.methods[entry.index] as DescribedMethod;
-    const payload = codec.read(entry) as { readonly [name: string]: unknown };
-    return this.#receive(
+    const { description, callbacks } = this.#options;
+    const { parameters, names, codec } = description.methods[entry.index] as DescribedMethod;
+    const payload = description.packing.restore(codec.read(entry)) as { readonly [name: string]: unknown };
+    return callbacks.receive(
       parameters,
       names.map((name) => payload[name]),
     );
@@ -113,10 +114,11 @@ export class PlainInstance implements KeyRules {
           keysOf: (term) => listKeys(term, { values: named, inputs: this.#options.description.keyInputs }),
         });
       };
-    if (parameters.some(({ handle, holdsInstances }) => (handle ?? holdsInstances) !== undefined))
+    if (parameters.some(({ handle }) => handle !== undefined))
       return (entry) => method.apply(object, this.argumentsOf(entry) as unknown[]);
     const takingPayload = argumentListOf(names).spread(method);
-    return (entry) => takingPayload.call(object, codec.read(entry));
+    const { packing } = this.#options.description;
+    return (entry) => takingPayload.call(object, packing.restore(codec.read(entry)));
   }
 
   #portOf(name: string, deadline: number): object {
@@ -134,7 +136,7 @@ export class PlainInstance implements KeyRules {
     return partitionOf(key, this.#options.partitions) === this.#options.partition;
   }
 
-  #receive(parameters: readonly PlainParameter[], values: readonly unknown[]): unknown[] {
+  #configure(parameters: readonly PlainParameter[], values: readonly unknown[]): unknown[] {
     const { callbacks, description } = this.#options;
     const received = callbacks.receive(parameters, values);
     for (const [index, { holdsInstances }] of parameters.entries())

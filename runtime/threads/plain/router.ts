@@ -1,7 +1,6 @@
 /** Chooses the thread of each call of one method. The key comes from what was encoded, because a getter may give another result each time. */
 import { nodesOfKind } from "../../../decorators/keyCode.ts";
 import { codeOfTerm, printTerm } from "../../../decorators/keyTerm.ts";
-import type { OwnedKey } from "../../../decorators/plainService.ts";
 import type { WrittenPayload } from "../../schema/inputRules.ts";
 import { followPath } from "../../wire/routing/fieldPaths.ts";
 import { partitionOf } from "../../wire/routing/partitionOf.ts";
@@ -22,7 +21,8 @@ export function routerOf(
   if (spansKeys) return () => ALL_THREADS;
   if (route.kind !== "key") return () => (turn = (turn + 1) % threads);
   const { key, segment } = route;
-  const evaluate = evaluatorOf(description, method, route);
+  const evaluate = ({ payload }: WrittenPayload): string =>
+    ownerText(route, { values: payload as Record<string, unknown>, inputs: description.keyInputs });
   if (!("path" in key) || segment !== undefined) {
     const isComputed = nodesOfKind(codeOfTerm(key), "call", "call?", "new").length > 0;
     const textOf = isComputed ? reportingCost(description, `${printTerm(key)} of ${method.name}`, evaluate) : evaluate;
@@ -33,16 +33,6 @@ export function routerOf(
     const found = followPath(written.outline ?? written.payload, key.path);
     if (typeof found === "string" || typeof found === "number") return partitionOf(String(found), threads);
     return partitionOf(evaluate(written), threads);
-  };
-}
-
-function evaluatorOf({ packing, keyInputs }: PlainDescription, { parameters }: DescribedMethod, key: OwnedKey): TextOf {
-  const read = nodesOfKind(codeOfTerm(key.key), "argument").map(([, name]) => name);
-  const packed = parameters.filter(({ name, holdsInstances }) => holdsInstances === true && read.includes(name));
-  return ({ payload }) => {
-    const values = (packed.length === 0 ? payload : { ...(payload as object) }) as Record<string, unknown>;
-    for (const { name } of packed) values[name] = packing.unpack(values[name] as Uint8Array);
-    return ownerText(key, { values, inputs: keyInputs });
   };
 }
 

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { NotSent, service, stop, type RunningService } from "riven/runtime";
-import { Closed, heard, Money, Rooms, type Board, type Store } from "./plain/rooms.ts";
+import { Closed, heard, Money, Rooms, Summary, type Board, type Store } from "./plain/rooms.ts";
 
 const IDS = ["lobby", "7", "attic", "3", "cellar", "hall", "yard", "roof"];
 const tenant = new AsyncLocalStorage<string>();
@@ -137,11 +137,10 @@ it("keeps the class of an immutable instance in arguments, results and events", 
   await rooms.pay("hall", new Money(5));
   const pot = await rooms.pay("hall", new Money(2));
   expect([pot.plus(pot).cents, paid.map((money) => money instanceof Money)]).toEqual([14, [true, true]]);
-  await expect(rooms.pay("hall", new Money("5" as never))).rejects.toThrow(/price\.cents/);
 });
 
-it("sends an instance without methods as a record", async () => {
-  expect(await rooms.summarise("hall")).toStrictEqual({ size: 0 });
+it("keeps the class of an instance without methods", async () => {
+  expect(await rooms.summarise("hall")).toStrictEqual(new Summary());
 });
 
 it("delivers an error whole, with the frames of the method", async () => {

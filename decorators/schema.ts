@@ -76,6 +76,8 @@ export interface NamedSchema {
   readonly member?: string;
   /** Present on a parameter of a service whose argument stays with the application. `schema` is then `number`. */
   readonly handle?: HandleSchema;
+  /** Present on a parameter that a hosted service's constructor only wraps in `sink`. On threads it is this handle. */
+  readonly sink?: HandleSchema;
   /** The declared values of that handle's promises, by method. Only the simulator uses them, to generate answers. */
   readonly replies?: { readonly [method: string]: Schema };
 }

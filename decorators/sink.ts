@@ -33,7 +33,10 @@ const MAX_DEPTH = 100;
  * effect at once. The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for
  * an object that has one, so pass the method's result instead.
  *
- * Call it at the top of a module or in a constructor. Create the object itself in a module, or pass it as an argument,
+ * A service also wraps a handle in it, such as a socket, to call that without waiting: `sink(socket).send(text)`. One object
+ * has one wrapper, so a Set finds it again.
+ *
+ * Otherwise call it at the top of a module or in a constructor. Create the object itself in a module, or pass it as an argument,
  * because the verifier runs each constructor many times and denies it I/O. Without an object, the sink discards all
  * calls, so an optional logger needs no test. Keep the unwrapped object for code outside the handlers.
  *
@@ -48,12 +51,25 @@ const MAX_DEPTH = 100;
  * ```
  */
 export function sink<T extends object>(target: T | null | undefined): Sink<T> {
-  const wrapper = wrap(target, undefined) as Sink<T>;
+  const known = ambient.sinkByTarget?.get(target as object);
+  const wrapper = (known ?? wrap(target, undefined)) as Sink<T>;
+  if (known === undefined && Object(target) === target) declareSink(target as object, wrapper);
   const sinks = (ambient.sinks ??= []);
   // A sink that hosted code creates belongs to no module.
   if (ambient.scope === globalThis && sinks.length < MOST_LISTED)
     sinks.push({ module: callerFile(sink), sink: new Weak(wrapper) });
   return wrapper;
+}
+
+/** Makes `wrapper` the result of `sink`, for an object and for that wrapper itself. */
+export function declareSink(target: object, wrapper: object): void {
+  (ambient.sinkByTarget ??= new WeakMap()).set(target, wrapper).set(wrapper, wrapper);
+}
+
+/** Returns the arguments that the object behind a sink receives. */
+export function copyForSink(args: readonly unknown[]): unknown[] {
+  if (args.some(isCallback)) throw new CallbackRefusal();
+  return args.map((arg) => (Object(arg) === arg ? copy(arg) : arg));
 }
 
 /** The list lets a service's threads find the sinks that no module exports. A constructor may create any number. */
@@ -118,13 +134,7 @@ function wrap(target: unknown, receiver: unknown, findReplacement?: () => unknow
     if (args.some(isCallback)) throw new CallbackRefusal();
     const before = refusals;
     openCalls++;
-    const result = attempt((method) =>
-      Reflect.apply(
-        method as () => unknown,
-        receiver,
-        args.map((arg) => copy(arg)),
-      ),
-    );
+    const result = attempt((method) => Reflect.apply(method as () => unknown, receiver, copyForSink(args)));
     openCalls--;
     if (refusals !== before) throw new CallbackRefusal();
     return result;

@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import { SCHEDULERS } from "../../decorators/ambient.ts";
-import type { ProtocolSchema } from "../../decorators/schema.ts";
+import type { ProtocolSchema, RoleSchema } from "../../decorators/schema.ts";
 import { handlesOf } from "../../decorators/schemaTests.ts";
 import type { PartName } from "../link/entries.ts";
 import type { Component, Rewrite } from "../model/component.ts";
@@ -23,9 +23,7 @@ export function listParts(
   const servers = protocol.roles.filter(({ external }) => !external);
   if (rewrite.roles.length === 0 || schema === undefined) return undefined;
   const components = rewrite.roles.flatMap((role) => role.components);
-  const asksApplication = Object.values(schema.roles).some(
-    (role) => role.isPort ?? handlesOf(role).some(({ handle }) => Object.values(handle).includes("promise")),
-  );
+  const asksApplication = Object.values(schema.roles).some((role) => role.isPort ?? takesHandles(role));
   const hasPromises = asksApplication || [...sources.modules].some(mayReachScheduler);
   const mayContinue = (role: Role): boolean =>
     runsUnseenCode(role, schema) ||
@@ -41,8 +39,7 @@ export function listParts(
     durable: stores,
     coordination: components.some(needsCoordination),
     service:
-      hasServiceWithSinks ||
-      Object.values(schema.roles).some((role) => role.emits === true || handlesOf(role).length > 0),
+      hasServiceWithSinks || Object.values(schema.roles).some((role) => role.emits === true || takesHandles(role)),
     // An application validates its own calls, but no other messages.
     validation:
       asksApplication ||
@@ -96,4 +93,8 @@ function namesJournal(node: ts.Node, sources: ProgramSources): boolean {
 function mayReachScheduler(node: ts.Node): boolean {
   if (ts.isIdentifier(node) || ts.isStringLiteralLike(node)) return SCHEDULERS.includes(node.text);
   return node.kind === ts.SyntaxKind.AsyncKeyword || ts.forEachChild(node, mayReachScheduler) === true;
+}
+
+function takesHandles(role: RoleSchema): boolean {
+  return handlesOf(role).length > 0 || role.parameters.some(({ sink }) => sink !== undefined);
 }

@@ -27,8 +27,8 @@ export interface ObjectUse {
   readonly values: Wrapped;
   /** Numbers the result of a sink's call, for further calls. It is negative, because a thread chooses it. */
   readonly result?: number;
-  /** Numbers a call of a handle's `void` method. An `ask` with that number waits for the end of that call. */
-  readonly call?: number | undefined;
+  /** The method is declared as `void`, so whatever it returns stays with the application. */
+  readonly isVoid?: true;
 }
 
 /** The number of a handle or a result, and how often a thread had received it before it let go. */

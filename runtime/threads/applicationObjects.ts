@@ -14,6 +14,7 @@ import {
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
 import type { Packing } from "../system/packing.ts";
+import { callWithoutChange } from "../system/unchangedArguments.ts";
 import { afterMicrotasks } from "../wire/asyncContext.ts";
 import { targetOfSink } from "../../decorators/sink.ts";
 import { rateLimited, type Log } from "../wire/log.ts";
@@ -38,25 +39,19 @@ interface Held {
   calls?: Set<PartsByName>;
 }
 
-/** A thread that awaits a call says so at once, but the call may fail before that message arrives. */
-const KEEP_FAILURE_MILLISECONDS = 10_000;
-
 export class ApplicationObjects implements ApplicationPort {
   readonly #options: ApplicationOptions;
   readonly #log: Log;
   readonly #held = new Map<number, Held>();
   readonly #numbers = new WeakMap<object, number>();
-  /** The calls of `void` methods that are running, or have just failed. */
-  readonly #calls = new Map<number, Promise<unknown>>();
   #next: number;
 
   constructor(options: ApplicationOptions) {
-    const { emitter, sinks, copies, log } = options;
+    const { emitter, sinks, log } = options;
     this.#options = options;
-    this.#log = rateLimited(log, "Further failures of handles are not logged.");
+    this.#log = rateLimited(log, "Further failures of the application's objects are not logged.");
     for (const [index, object] of [emitter, ...sinks].entries())
       this.#held.set(EMITTER + index, { object, sent: Infinity });
-    if (copies.events) this.#held.set(EMITTER, { object: emitter, sent: Infinity, calls: new Set([copies.events]) });
     this.#next = this.#held.size;
   }
 
@@ -85,22 +80,26 @@ export class ApplicationObjects implements ApplicationPort {
     // A sink's call has returned no object.
     if (object === undefined) return;
     try {
-      const result = this.#call(object, use);
+      const result = this.#methodOf(object, use)(this.#operandsOf(use));
       if (use.result !== undefined && hasIdentity(targetOfSink(result)))
         this.#held.set(use.result, { object: result, sent: 1 });
-      else if (isPromise(result)) this.#follow(use, result);
+      else if (isPromise(result)) result.catch((error: unknown) => this.#report(use, error));
     } catch (error) {
       // No method is left on the stack to catch a listener's error.
       if (use.target === EMITTER) throwUncaught(error);
-      else this.#follow(use, rejectWith(error));
+      else this.#report(use, error);
     }
   }
 
   async ask(use: ObjectUse): Promise<unknown> {
-    const { target, call } = use;
-    if (call !== undefined) return this.#calls.get(call)?.then(() => undefined);
-    const object = typeof target === "string" ? await this.#options.portOf?.(target) : this.#held.get(target)?.object;
-    return this.#call(object, use);
+    const { target, path, isVoid } = use;
+    const held = typeof target === "string" ? { object: await this.#options.portOf?.(target) } : this.#held.get(target);
+    const [method, operands, name] = [this.#methodOf(held?.object, use), this.#operandsOf(use), path.join(".")];
+    const subject = typeof target === "string" ? `${name} of the port ${target}` : `${name || "call"} of a handle`;
+    const result: unknown = await callWithoutChange(subject, operands, () => method(operands), this.#log);
+    // The handle may have kept an argument.
+    for (const calls of (held as Held).calls ?? []) this.#options.copies.protectArguments(operands, name, calls);
+    return isVoid === true ? undefined : result;
   }
 
   set({ target, path, values }: ObjectUse): void {
@@ -109,36 +108,26 @@ export class ApplicationObjects implements ApplicationPort {
     if (hasIdentity(owner)) Reflect.set(owner, path.at(-1) ?? "", value);
   }
 
-  #call(object: unknown, { target, path, values }: ObjectUse): unknown {
+  #methodOf(object: unknown, { target, path }: ObjectUse): (operands: readonly unknown[]) => unknown {
     const owner = ownerOf(object, path);
     const method = path.length === 0 ? object : propertyOf(owner, path[path.length - 1] as string);
     if (typeof method !== "function") {
       const subject = typeof target === "string" ? `The port ${target}` : "The object that the service was given";
       throw new TypeError(`${subject} has no method ${path.join(".")}.`);
     }
-    const receiver = path.length === 0 ? undefined : owner;
+    return (operands): unknown => Reflect.apply(method, path.length === 0 ? undefined : owner, operands);
+  }
+
+  #operandsOf({ target, values }: ObjectUse): readonly unknown[] {
     const { packing, copies } = this.#options;
     const operands = packing.unwrap(values) as readonly unknown[];
-    const described = typeof target === "string" ? undefined : this.#held.get(target)?.calls;
-    if (described !== undefined) {
-      const name = target === EMITTER ? String(operands[0]) : path.join(".");
-      for (const calls of described) copies.protectArguments(operands, name, calls);
-    }
-    return Reflect.apply(method, receiver, operands);
+    if (target === EMITTER && copies.events) copies.protectArguments(operands, String(operands[0]), copies.events);
+    return operands;
   }
 
-  #follow(use: ObjectUse, end: Promise<unknown>): void {
-    const { call } = use;
-    if (call === undefined) return void end.catch((error: unknown) => this.#report(use, error));
-    const forget = (): void => void this.#calls.delete(call);
-    this.#calls.set(call, end);
-    end.then(forget, (error: unknown) => {
-      this.#report(use, error);
-      setTimeout(forget, KEEP_FAILURE_MILLISECONDS).unref();
-    });
-  }
-
-  #report({ path }: ObjectUse, error: unknown): void {
+  /** Logs the failure of an exported logger. `sink` discards that of a handle, as it does in the plain class. */
+  #report({ target, path }: ObjectUse, error: unknown): void {
+    if ((target as number) > EMITTER + this.#options.sinks.length) return;
     const subject = `${this.#options.service} has called ${path.join(".") || "a function"} of the application`;
     this.#log(`${subject}, which failed. ${(error instanceof Error && error.stack) || describeError(error).message}`);
   }
@@ -151,12 +140,6 @@ function ownerOf(root: unknown, path: readonly string[]): unknown {
 
 function propertyOf(owner: unknown, name: string): unknown {
   return (owner as { readonly [name: string]: unknown } | undefined)?.[name];
-}
-
-function rejectWith(error: unknown): Promise<never> {
-  return new Promise(() => {
-    throw error;
-  });
 }
 
 function throwUncaught(error: unknown): void {

@@ -2,7 +2,8 @@
 import type { MessagePort } from "node:worker_threads";
 import type { BatchAttachments, OnBatch } from "../batches/batchWriter.ts";
 import { receiveAttachments, releaseAttachments, sizeOf } from "../wire/codec/attachments.ts";
-import { MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
+import { LEAD_BYTES, LIMIT_BYTES, MESSAGE_BYTES, type Backlogs } from "./backlogs.ts";
+import type { OutputWindow } from "./outputWindow.ts";
 import { Poller } from "./poller.ts";
 
 export interface FrameLinksOptions<Writer> {
@@ -11,11 +12,17 @@ export interface FrameLinksOptions<Writer> {
   readonly backlogs: Backlogs;
   /** The writer may overwrite a frame once `post` has returned. */
   readonly createWriter: (post: OnBatch) => Writer;
-  /** The receiver must discharge its backlog of {@link chargeOf} the frame, once it has handled that. */
-  readonly onFrame: (frame: Uint8Array, attachments: BatchAttachments | undefined, thread: number) => void;
+  /** The receiver must discharge {@link chargeOf} the frame, once it has handled that. */
+  readonly onFrame: (
+    frame: Uint8Array,
+    attachments: BatchAttachments | undefined,
+    thread: number,
+    endsTurn: boolean,
+  ) => void;
 }
 
-type Posted = Uint8Array | readonly [frame: Uint8Array, attachments: BatchAttachments];
+/** A bare frame ends its sender's turn. */
+type Posted = Uint8Array | readonly [frame: Uint8Array, attachments: BatchAttachments | undefined, endsTurn: boolean];
 
 export class FrameLinks<Writer extends { seal(): void }> {
   /** The charge for what has been written since the last flush. */
@@ -24,8 +31,15 @@ export class FrameLinks<Writer extends { seal(): void }> {
   readonly #poller = new Poller();
   #unflushedMessages = 0;
   #posted = 0;
+  /** Undefined on the main thread. */
+  readonly #output: OutputWindow | undefined;
+  /** The charge for what the latest flush has sent to the application. */
+  #turnBytes = 0;
+  #state: "writing" | "flushing" | "closed" = "writing";
 
   constructor(options: FrameLinksOptions<Writer>) {
+    const own = options.ports.findIndex((port) => port === undefined);
+    this.#output = own === options.ports.length - 1 ? undefined : options.backlogs.outputOf(own);
     this.#writers = options.ports.map((port, thread) => port && this.#attach(thread, port, options));
   }
 
@@ -41,8 +55,11 @@ export class FrameLinks<Writer extends { seal(): void }> {
 
   /** Returns the number of frames that it has posted since the last call. */
   flush(): number {
-    if (this.unflushedBytes === 0) return 0;
+    if (this.unflushedBytes === 0 || this.#state === "closed") return 0;
+    this.#state = "flushing";
     for (const writer of this.#writers) writer?.seal();
+    this.#state = "writing";
+    this.#turnBytes = this.#output?.flush() ?? 0;
     const posted = this.#posted;
     // The messages of a larger batch share the cost of waking a thread.
     if (this.#unflushedMessages === 1) this.#poller.expectArrival();
@@ -50,21 +67,39 @@ export class FrameLinks<Writer extends { seal(): void }> {
     return posted;
   }
 
-  #attach(thread: number, port: MessagePort, { backlogs, createWriter, onFrame }: FrameLinksOptions<Writer>): Writer {
+  /** Blocks a worker until the application has nearly caught up with the turns before the one that was just flushed. */
+  waitForApplication(): void {
+    this.#output?.wait(this.#turnBytes + LEAD_BYTES);
+  }
+
+  /** Discards all further frames, such as those of the timers that run until the thread ends. */
+  close(): void {
+    this.#state = "closed";
+  }
+
+  #attach(thread: number, port: MessagePort, options: FrameLinksOptions<Writer>): Writer {
+    const { ports, backlogs, createWriter, onFrame } = options;
+    const output = thread === ports.length - 1 ? this.#output : undefined;
     port.on("message", (posted: Posted) => {
       this.#poller.noteArrival();
-      if (ArrayBuffer.isView(posted)) onFrame(posted, undefined, thread);
-      else onFrame(posted[0], posted[1].map(receiveAttachments), thread);
+      if (ArrayBuffer.isView(posted)) onFrame(posted, undefined, thread, true);
+      else onFrame(posted[0], posted[1]?.map(receiveAttachments), thread, posted[2]);
     });
     return createWriter((view, messages, attachments) => {
-      backlogs.charge(thread, chargeOf(view, messages, attachments));
+      if (this.#state === "closed") return;
+      const [charge, endsTurn] = [chargeOf(view, messages, attachments), this.#state === "flushing"];
+      if (output === undefined) backlogs.charge(thread, charge);
+      else output.post(charge);
       this.#posted++;
       // A view is cloned with all of its buffer.
       const frame = view.length * 2 > view.buffer.byteLength ? view : new Uint8Array(view);
       // The frame is copied. After the first transfer, V8 would test each access to any typed array of this thread for a
       // detached buffer, which slows the author's code and its packages.
-      port.postMessage((attachments === undefined ? frame : [frame, attachments]) satisfies Posted);
+      port.postMessage(
+        (attachments === undefined && endsTurn ? frame : [frame, attachments, endsTurn]) satisfies Posted,
+      );
       attachments?.forEach(releaseAttachments);
+      output?.wait(LIMIT_BYTES);
     });
   }
 }

@@ -3,20 +3,23 @@ import { clearTimeout, setTimeout } from "node:timers";
 import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import { nextTurn } from "../wire/asyncContext.ts";
 import type { Log } from "../wire/log.ts";
+import type { Throttle } from "./throttle.ts";
 import type { Workers } from "./workers.ts";
 
 /** The longest wait for the workers to close their logs. Kubernetes allows thirty seconds, of which a drain takes twenty. */
 const STOP_MILLISECONDS = 5000;
 const EXIT_RECHECK_MILLISECONDS = 20;
 
+type Messages = Pick<Throttle<never>, "isIdle" | "drain">;
+
 export class Shutdown {
   readonly #workers: Workers;
-  readonly #messages: { readonly isIdle: boolean };
+  readonly #messages: Messages;
   readonly #log: Log;
   /** `watched` means that the workers may have had work since they last prepared for the end of the process. */
   #exit: "prepared" | "watched" | "stopped" = "prepared";
 
-  constructor(workers: Workers, messages: { readonly isIdle: boolean }, log: Log) {
+  constructor(workers: Workers, messages: Messages, log: Log) {
     this.#workers = workers;
     this.#messages = messages;
     this.#log = log;
@@ -37,7 +40,7 @@ export class Shutdown {
     const end = performance.now() + DRAIN_MILLISECONDS;
     const drain = async (): Promise<void> => {
       do await this.#workers.command("finish");
-      while (!this.#messages.isIdle && performance.now() < end);
+      while (!(await this.#drain()) && performance.now() < end);
     };
     await within(DRAIN_MILLISECONDS, drain());
     await new Promise<void>(nextTurn); // the callers receive the last replies
@@ -49,6 +52,7 @@ export class Shutdown {
     const close = async (): Promise<void> => {
       await workers.command("settle");
       const dropsWork = (await workers.command("stop")).includes(true);
+      await this.#drain();
       if (dropsWork) this.#log(`${workers.name} has stopped, and has cancelled its pending timers and requests.`);
     };
     this.ignoreExit();
@@ -64,6 +68,10 @@ export class Shutdown {
   ignoreExit(): void {
     this.#exit = "stopped";
     process.off("beforeExit", this.#prepareExit);
+  }
+
+  #drain(): Promise<boolean> {
+    return Promise.race([this.#messages.drain(), this.#workers.failed.then(() => true)]);
   }
 
   #watchExit(): void {

@@ -19,7 +19,7 @@ export interface ThreadLinksOptions extends Pick<FrameLinksOptions<never>, "port
   /** Undefined if the system never calls the application back. */
   readonly causes: CauseSlots | undefined;
   /** The receiver must discharge its backlog of `bytes` once it has handled the batch. */
-  readonly onBatch: (batch: Arrival, bytes: number, thread: number) => void;
+  readonly onBatch: (batch: Arrival, bytes: number, thread: number, endsTurn: boolean) => void;
 }
 
 /** Lists the instances of a worker. The partitions of a component have consecutive numbers, and so go to different ones. */
@@ -51,10 +51,10 @@ export class ThreadLinks {
       ports,
       backlogs,
       createWriter: (post) => new BatchWriter(numbering, post, true),
-      onFrame(frame, attachments, thread) {
+      onFrame(frame, attachments, thread, endsTurn) {
         const source = sources[thread] as BatchSource;
         const batch = new ReceivedBatch(source, new ByteBlock(frame), LENGTH_BYTES, frame.length, ignore, attachments);
-        onBatch(batch, chargeOf(frame, batch.size, attachments), thread);
+        onBatch(batch, chargeOf(frame, batch.size, attachments), thread, endsTurn);
       },
     });
   }

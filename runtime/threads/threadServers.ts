@@ -12,6 +12,7 @@ import type { CauseTable } from "./causeTable.ts";
 import { Shutdown } from "./shutdown.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import { Throttle } from "./throttle.ts";
+import { WholeTurns } from "./wholeTurns.ts";
 import type { Workers } from "./workers.ts";
 import { takeMessages } from "../wire/arrival.ts";
 import { afterMicrotasks, nextTurn } from "../wire/asyncContext.ts";
@@ -43,19 +44,18 @@ export class ThreadServers implements Servers {
     const instances = serverInstances(deployment);
     this.#ports = openPorts?.({ deployment, instances, log, application, send: (reply) => this.#append(reply) });
     this.#isPort = deployment.instances.map(({ role }) => roleSchemaOf(deployment.schema, role)?.isPort === true);
+    const turns = new WholeTurns<Message>(backlogs, (messages, sender) => {
+      workers.receiveReports(sender);
+      if (workers.checkCode()) this.#receive(messages);
+    });
     this.#links = new ThreadLinks({
       deployment,
       thread,
       ports: workers.ports,
       backlogs,
       causes,
-      onBatch: (batch, bytes, sender) => {
-        workers.receiveReports(sender);
-        if (!workers.checkCode()) return;
-        this.#receive(takeMessages(batch));
-        // The workers may send more once the application has reacted to these messages.
-        nextTurn(() => backlogs.discharge(thread, bytes));
-      },
+      onBatch: (batch, bytes, sender, endsTurn) =>
+        turns.push(sender, takeMessages(batch), bytes, endsTurn || this.#ports === undefined),
     });
     this.#throttle = new Throttle(this.#links.frames, backlogs, workers.checkCode);
     this.shutdown = new Shutdown(workers, this.#throttle, log);

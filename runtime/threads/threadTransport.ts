@@ -64,7 +64,7 @@ export class ThreadTransport implements Transport {
   }
 
   flush({ depth, held }: Backlog): void {
-    const { backlogs, thread } = this.#options;
+    const { backlogs, thread, causes } = this.#options;
     // The output is charged first, so that no observer sees all threads idle in between.
     this.counters.writes += this.#links.frames.flush();
     const handled = this.#deliveries - depth;
@@ -72,6 +72,7 @@ export class ThreadTransport implements Transport {
     const finished = this.#charges.splice(0, unhandled < 0 ? Infinity : unhandled);
     for (const { bytes } of finished) backlogs.discharge(thread, bytes);
     backlogs.setHeld(thread, held);
+    if (causes !== undefined) this.#links.frames.waitForApplication();
     if (this.#recheck === undefined && backlogs.mustPause(thread)) this.#pause();
   }
 
@@ -91,6 +92,8 @@ export class ThreadTransport implements Transport {
     const { backlogs, thread, suspend } = this.#options;
     suspend(true);
     this.#recheck = setInterval(() => {
+      // A sync may release output, whose first frames the application keeps until the last arrives.
+      this.#links.frames.flush();
       if (backlogs.mustPause(thread)) return;
       clearInterval(this.#recheck);
       this.#recheck = undefined;

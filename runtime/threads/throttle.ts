@@ -18,6 +18,7 @@ export class Throttle<Item extends { readonly size: number }> {
   readonly #withheld = new Map<Item, (item: Item) => void>();
   /** Defined while messages have to wait. */
   #recheck: NodeJS.Timeout | undefined;
+  #sent = 0;
 
   constructor(links: Links, backlogs: Backlogs, mayFlush: () => boolean) {
     this.#links = links;
@@ -27,7 +28,18 @@ export class Throttle<Item extends { readonly size: number }> {
 
   /** True if no thread has a message to send or to handle. */
   get isIdle(): boolean {
-    return this.#withheld.size === 0 && this.#links.unflushedBytes === 0 && this.#backlogs.isEmpty;
+    return !this.#hasInput && !this.#backlogs.hasOutput;
+  }
+
+  /** Delivers the workers' output so far, and tests whether no input is left or has followed. A timer's output may never end. */
+  async drain(): Promise<boolean> {
+    const [hadInput, sent] = [this.#hasInput, this.#sent];
+    await this.#backlogs.drainOutput();
+    return !hadInput && sent === this.#sent;
+  }
+
+  get #hasInput(): boolean {
+    return this.#withheld.size > 0 || this.#links.unflushedBytes > 0 || !this.#backlogs.isEmpty;
   }
 
   /**
@@ -35,6 +47,7 @@ export class Throttle<Item extends { readonly size: number }> {
    * @param mayWait False for a reply, because the overloaded worker may hold its messages until that very reply arrives.
    */
   send(item: Item, append: (item: Item) => void, mayWait = true): void {
+    this.#sent++;
     if (mayWait && this.#recheck !== undefined) return void this.#withheld.set(item, append);
     // This runs on the stack of the application.
     if (this.#links.unflushedBytes + item.size + MESSAGE_BYTES > BATCH_BYTES) requireStack();

@@ -131,8 +131,13 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
   }
 }
 
-/** Returns the values of a handle. It is frozen and no copy, so one object stands for all that have these methods. */
-export function handleType(heap: Heap, methods: HandleSchema): Type {
+/**
+ * Returns the values of a handle. It is frozen and no copy, so one object stands for all that have these methods.
+ *
+ * @param result Each call of a handle is a request, whatever its type says. No call of its sink is.
+ */
+export function handleType(heap: Heap, declared: HandleSchema, result: HandleSchema[string] = "promise"): Type {
+  const methods: HandleSchema = Object.fromEntries(Object.keys(declared).map((name) => [name, result]));
   if (methods[""] !== undefined) return pointerTo(applicationFunction(heap, "", methods[""]));
   const describe = (object: HeapObject): unknown => (object.handle = { kind: "application", methods });
   return pointerTo(heap.object(`application ${JSON.stringify(methods)}`, "handle", "library", describe));

@@ -4,11 +4,11 @@
  *
  * Exact:
  *
- *     @Ask() say(room: string, text: string) { this.members.get(room)?.send(text); this.emit("said", room, text); }
+ *     @Ask() say(room: string, text: string) { sink(this.members.get(room)).send(text); this.emit("said", room, text); }
  *
  * Opaque, because the application would receive a function:
  *
- *     @Ask() say(room: string, text: string) { this.members.get(room)?.send(text, () => this.members.delete(room)); }
+ *     @Ask() say(room: string, text: string) { sink(this.members.get(room)).send(text, () => this.members.delete(room)); }
  */
 import { SERVICE_CLIENT } from "../../../decorators/conventions.ts";
 import type { Term } from "../../model/term.ts";

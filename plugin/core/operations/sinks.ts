@@ -13,8 +13,9 @@
  */
 import { consequence, type Reason } from "../../model/reason.ts";
 import { mapLeaves } from "../domain/choices.ts";
+import { handleType } from "../domain/declaredTypes.ts";
 import { assumeClosed, type HeapObject } from "../domain/heap.ts";
-import { BIGINT, NOTHING, STRING } from "../domain/types.ts";
+import { BIGINT, NOTHING, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type LocalObject, type Value } from "../domain/values.ts";
 import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -32,6 +33,9 @@ export function createSink(run: Activation, name: string, args: Given): Value {
   const isWrapper = name === "riven#sink";
   if (!isWrapper && run.phase !== "constructor")
     return run.giveUp("a `Logger` outside a field. Wrap it in `sink`, at the top of a module");
+  const [target] = "spread" in args ? [] : args;
+  const ofHandle = isWrapper && target !== undefined ? sinkOfHandle(run, target) : undefined;
+  if (ofHandle !== undefined) return ofHandle;
   if (run.phase === "handler")
     return unanalysed(
       run,
@@ -41,6 +45,27 @@ export function createSink(run: Activation, name: string, args: Given): Value {
   const why = "an object that is also reachable from a sink";
   escape(run, allArguments(args), [], { why, span: run.span, reported: false, isSink: true });
   return libraryValue(run, SINK);
+}
+
+/**
+ * The sink of a handle is a handle whose calls have no reply. They are part of the history, since a socket is no log.
+ * That of an absent handle sends nothing, which the send over-approximates.
+ */
+function sinkOfHandle(run: Activation, target: Value): Value | undefined {
+  const sinkOf = (object: LocalObject | HeapObject): Type | undefined => {
+    const { handle, callee } = "log" in object ? {} : object;
+    if (handle?.kind === "application") return handleType(run.heap, handle.methods, "void");
+    const isFunction = callee?.kind === "application" && callee.method === "";
+    return isFunction ? handleType(run.heap, { "": "void" }, "void") : undefined;
+  };
+  const sinks = objectsOf(run, target).map(sinkOf);
+  if (!sinks.every((type) => type !== undefined)) return undefined;
+  // The first rounds of the analysis have not seen the handles that a collection will hold.
+  if (sinks.length === 0) return run.phase === "handler" ? libraryValue(run, SINK) : undefined;
+  return run.data(
+    run.terms.opaque("the sink of a handle", [peek(run, target)]),
+    sinks.reduce((all, type) => union(all, type)),
+  );
 }
 
 export function callSink(run: Activation, name: string, args: Given): Value {

@@ -1,179 +1,274 @@
-/** Checks the calls of listeners and of the void methods of handles, which run later, on the application's thread. */
+/**
+ * A call into the application is awaited, unless the source declares it a sink. Accepted:
+ *
+ *     await this.db.run(sql);
+ *     sink(socket).send(text);
+ *
+ * Refused, because a failure stops the plain method here, but would reach a thread after it has gone on:
+ *
+ *     this.db.run(sql); this.totals.set(id, total);
+ *
+ * Argument. Each call of a handle or a port is a request. An `await` turns its rejection into the exception that a direct
+ * call would have thrown at the same place. `sink` discards the failure with and without Riven.
+ */
 import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { hasModifier, isAccess, isAssignment, isUpdate } from "../desugar/nodes.ts";
-import { isErrorType } from "../syntax/plainData.ts";
+import type { Diagnostic, Edit, Fix } from "../../diagnostics/diagnostic.ts";
+import { spanOf, spanOfOffsets } from "../syntax/source/spanOf.ts";
+import { hasModifier, isAccess, isPath } from "../desugar/nodes.ts";
+import { importNames } from "../propose/sourceStyle.ts";
+import { isIgnored } from "../read/readEvents.ts";
 import { isWrapper, unwrapped } from "../syntax/references.ts";
-import { spanOf } from "../syntax/source/spanOf.ts";
-import { nodesIn, returnedBy } from "../syntax/walk.ts";
+import { handleOf } from "../types/handleOf.ts";
 import { membersOf } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
-import { isDropped } from "./keys/uses.ts";
+import { encloses, isDropped } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
-import { isCode } from "./serviceClass.ts";
+import { reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
 
-/** A `try` with its `catch`, or a promise with the callback of its `catch`. */
-interface Guard {
-  readonly guarded: ts.Node;
-  readonly handler: ts.Node;
+const { AmpersandAmpersandToken, BarBarToken, QuestionQuestionToken, CommaToken } = ts.SyntaxKind;
+const YIELDING_RIGHT = new Set([AmpersandAmpersandToken, BarBarToken, QuestionQuestionToken, CommaToken]);
+
+const ONE_METHOD = "give the handle one method that does all of it and returns a promise, and await that call";
+const AS_SINK = "If a failure may be discarded, as for a socket, call it through `sink`";
+
+export function checkHandleCalls(facts: ServiceFacts): readonly Diagnostic[] {
+  const sends = facts.effects("send", "call").filter(({ objects }) => [...objects].some(isHandle));
+  return [...sends.flatMap((send) => checkCall(facts, send, sends) ?? []), ...checkPassed(facts), ...checkSinks(facts)];
 }
 
-function isAwaited({ parent }: ts.Node): boolean {
-  return isWrapper(parent) ? isAwaited(parent) : ts.isAwaitExpression(parent);
+function isHandle({ kind }: AbstractObject): boolean {
+  return kind === "handle";
 }
 
-function mayBePromise(node: ts.Node, checker: ts.TypeChecker): boolean {
-  return membersOf(checker.getTypeAtLocation(node)).some((type) => type.getProperty("then") !== undefined);
-}
-
-function sendsOf(facts: ServiceFacts): readonly ts.Node[] {
-  return facts
-    .effects("send", "call")
-    .filter(({ objects }) => [...objects].some(({ name }) => name !== "port"))
-    .map(({ node }) => node);
-}
-
-function functionsOf(facts: ServiceFacts): readonly ts.Node[] {
-  return [...new Set([...facts.pointsTo.heap.callees.values()].flatMap((called) => [...called]))];
-}
-
-/** Finds each `catch` that would act on the exception of such a call. These are errors for a hosted service too. */
-export function findUnreachableCatches(facts: ServiceFacts): readonly Diagnostic[] {
+function checkCall(facts: ServiceFacts, send: SideEffect, all: readonly SideEffect[]): Diagnostic | undefined {
   const { checker, root } = facts.service.open;
-  const { callees } = facts.pointsTo.heap;
-  const sends = new Set(sendsOf(facts));
-  if (sends.size === 0) return [];
-
-  /** A call that the method waits for passes its exception on. */
-  const isOneWay = (node: ts.Node): boolean => {
-    if (!sends.has(node) || isAwaited(node) || defers(facts, node)) return false;
-    if (!mayBePromise(node, checker)) return true;
-    const mayBeVoid = membersOf(checker.getTypeAtLocation(node)).some(({ flags }) => flags & ts.TypeFlags.Void);
-    return mayBeVoid && isDropped(node, checker);
-  };
-  /** The code of the project that a call runs is examined by itself. */
-  const mayThrow = (node: ts.Node): boolean => {
-    if (ts.isThrowStatement(node) || ts.isAwaitExpression(node) || node.kind === ts.SyntaxKind.AwaitKeyword)
-      return true;
-    if (sends.has(node) || callees.has(node)) return false;
-    if (ts.isNewExpression(node)) return !isErrorType(checker, checker.getTypeAtLocation(node));
-    if (!ts.isCallExpression(node)) return false;
-    const callee = unwrapped(node.expression);
-    const receivers = isAccess(callee) ? facts.valuesOf(callee.expression) : [];
-    return receivers.length === 0 || receivers.some(({ kind }) => kind !== "builtin");
-  };
-
-  const isOfHandle = (node: ts.Node): boolean =>
-    facts.pointsTo.heap.effects
-      .get(node)
-      ?.every(({ kind, objects }) => kind !== "send" || [...objects].every((object) => object.kind === "handle")) ===
-    true;
-
-  const nodes = new Set(functionsOf(facts).flatMap((code) => nodesIn(code)));
-  const unseen = [...nodes].flatMap(guardsAt).flatMap(({ guarded, handler }) => {
-    const inside = throwingInto(facts, guarded);
-    const send = inside.find(isOneWay);
-    if (send === undefined) return [];
-    // A `try` around one call is meant for that call, although an argument such as `JSON.stringify(state)` may throw too.
-    const isOnlyStatement = ts.isBlock(guarded) && guarded.statements.every((statement) => statement === send.parent);
-    const isMeantForIt = ts.isBlock(guarded) && (isOnlyStatement || !inside.some(mayThrow));
-    // The application logs a handle's exception, which is all that such a `catch` does. A listener's would end the process.
-    const isReplaced = inside.filter(isOneWay).every(isOfHandle) && !nodesIn(handler).some(ts.isThrowStatement);
-    return (isMeantForIt && !isReplaced) || !onlyReports(facts, handler) ? [[send, handler] as const] : [];
-  });
-  return [...new Map(unseen)].map(([send, handler]) =>
-    createDiagnostic("RVN196", "no `catch` can see the exception of a listener or a handle", spanOf(send, root), {
-      label: "this runs later, on the application's thread",
-      related: [{ span: spanOf(handler.getFirstToken() ?? handler, root), message: "this would handle its exception" }],
-      help: "move this call out of the `try`. If the `catch` is meant for it, declare the handle's method as returning a promise, and await it; or catch the exception in the application, and call a method of the service from there. If a log of it is enough, put the handle's call in a `try` of its own, whose `catch` only logs.",
-    }),
-  );
-}
-
-function guardsAt(node: ts.Node): readonly Guard[] {
-  if (ts.isTryStatement(node))
-    return node.catchClause ? [{ guarded: node.tryBlock, handler: node.catchClause.block }] : [];
-  if (!ts.isCallExpression(node) || !isAccess(node.expression)) return [];
-  const name = accessedName(node.expression);
-  const callback = name === "catch" || name === "then" ? node.arguments[name === "catch" ? 0 : 1] : undefined;
-  return callback ? [{ guarded: node.expression.expression, handler: callback }] : [];
-}
-
-function defers(facts: ServiceFacts, node: ts.Node): boolean {
-  return facts.pointsTo.heap.effects.get(node)?.some(({ kind }) => kind === "defer") === true;
-}
-
-/** Lists the nodes whose exceptions may leave some code. Those of a timer, or of a promise that it drops, do not. */
-function throwingInto(facts: ServiceFacts, root: ts.Node): readonly ts.Node[] {
-  const { checker } = facts.service.open;
-  const found = new Set([root]);
-  for (const node of found) {
-    const isSwallowed =
-      ts.isTryStatement(node) && node.catchClause && !nodesIn(node.catchClause).some(ts.isThrowStatement);
-    ts.forEachChild(node, (child) => {
-      if (!ts.isFunctionLike(child) && !(isSwallowed === true && child === node.tryBlock)) found.add(child);
-    });
-    for (const code of facts.pointsTo.heap.callees.get(node) ?? []) {
-      const isLater = defers(facts, node) || hasModifier(code, ts.SyntaxKind.AsyncKeyword);
-      const isTimer = defers(facts, node) && !mayBePromise(node, checker);
-      if (!isTimer && !(isLater && isDropped(node, checker))) found.add(code);
-    }
+  const { node, objects } = send;
+  // In `setTimeout(done)`, the library makes the call.
+  const passed = operandWith(facts, node, (value) => objects.has(value));
+  const results = passed ? resultsOfFunction(passed, checker) : [checker.getTypeAtLocation(node)];
+  const isPromise = results
+    .flatMap(membersOf)
+    .every((type) => isThenable(type) || type.flags === ts.TypeFlags.Undefined);
+  if (isPromise && results.some((type) => membersOf(type).some(isThenable))) {
+    const dropped = passed && !isContinuation(node) ? ignoredBy(passed, checker) : whereDropped(facts, node, new Set());
+    return dropped && reportDropped(facts, dropped, passed === undefined || isContinuation(node));
   }
-  return [...found];
+  if (passed === undefined ? isAwaited(facts, node, new Set()) : isContinuation(node)) return undefined;
+  const code = functionAround(node);
+  const isOneOfSeveral = all.some(
+    (other) => other !== send && functionAround(other.node) === code && !other.objects.isDisjointFrom(objects),
+  );
+  const loop = ts.findAncestor(node, (outer) => outer === code || ts.isIterationStatement(outer, false));
+  let advice = "make the function `async`, and await the call";
+  if (isOneOfSeveral) advice = `other calls could run between these if each were awaited, so ${ONE_METHOD}`;
+  else if (loop !== code || code === undefined || !hasModifier(code, ts.SyntaxKind.AsyncKeyword))
+    advice += `. If nothing may come between it and the code around it, as in a transaction, ${ONE_METHOD}`;
+  else advice = "await the call";
+  return createDiagnostic("RVN197", "this call into the application is not awaited", spanOf(passed ?? node, root), {
+    scenario: ["if it throws, the plain method stops. On a thread the method would go on, and its call would resolve."],
+    help: passed
+      ? `call it in a function of your own, and await it there. ${AS_SINK}: \`() => sink(handle)()\`.`
+      : `${advice}. ${AS_SINK}.`,
+    fixes: passed ? [] : [...awaitLast(facts, node, isOneOfSeveral), ...callThroughSink(facts, node)],
+  });
 }
 
-/**
- * Tests for a handler that only logs, or throws again. It changes no state and makes no result, and the exception that it
- * misses is reported in the application, so nothing is lost in silence.
- */
-function onlyReports(facts: ServiceFacts, handler: ts.Node): boolean {
-  const next = (node: ts.Node | undefined): boolean => node === undefined || onlyReports(facts, node);
-  const { checker } = facts.service.open;
-  // The callback of a promise's `catch`.
-  if (ts.isCallExpression(handler.parent))
-    return facts
-      .valuesOf(handler)
-      .every(({ kind, node }) => (kind === "function" ? isCode(node) && next(node.body) : kind !== "handle"));
-  if (ts.isBlock(handler)) return handler.statements.every(next);
-  if (ts.isExpressionStatement(handler) || ts.isVoidExpression(handler)) return next(handler.expression);
-  if (ts.isReturnStatement(handler)) return next(handler.expression);
-  if (ts.isIfStatement(handler))
-    return isInert(facts, handler.expression) && next(handler.thenStatement) && next(handler.elseStatement);
-  if (!isInert(facts, handler)) return false;
-  if (ts.isThrowStatement(handler) || ts.isVariableStatement(handler) || ts.isContinueStatement(handler)) return true;
-  const isEmpty = (checker.getTypeAtLocation(handler).flags & ts.TypeFlags.VoidLike) !== 0;
-  return ts.isCallExpression(handler) ? isEmpty || isDropped(handler, checker) : ts.isIdentifier(handler) && isEmpty;
+function operandWith(
+  facts: ServiceFacts,
+  call: ts.Node,
+  test: (value: AbstractObject) => boolean,
+): ts.Expression | undefined {
+  const operands = ts.isCallExpression(call) || ts.isNewExpression(call) ? (call.arguments ?? []) : [];
+  return operands.find((operand) => facts.valuesOf(operand).some(test));
 }
 
-/** A package's function counts as a logger here. If it is none, the proof asks for `isolated`. */
-function isInert(facts: ServiceFacts, code: ts.Node): boolean {
-  const assigns = (node: ts.Node): boolean => isAssignment(node) || isUpdate(node);
-  return (
-    !facts.codeRunBy(code).some((run) => nodesIn(run).some(assigns)) &&
-    !facts.effectsOf(code).some(({ kind, objects }) => kind === "send" || (kind === "write" && objects.size > 0))
+function isThenable(type: ts.Type): boolean {
+  return type.getProperty("then") !== undefined;
+}
+
+function resultsOfFunction(node: ts.Node, checker: ts.TypeChecker): readonly ts.Type[] {
+  return resultsOf(checker.getTypeAtLocation(node));
+}
+
+function resultsOf(type: ts.Type | undefined): readonly ts.Type[] {
+  return (type?.getNonNullableType().getCallSignatures() ?? []).map((signature) => signature.getReturnType());
+}
+
+/** Returns a callback if its caller takes no result. */
+function ignoredBy(callback: ts.Expression, checker: ts.TypeChecker): ts.Node | undefined {
+  const results = resultsOf(checker.getContextualType(callback));
+  return results.length > 0 && results.every(({ flags }) => flags & ts.TypeFlags.Void) ? callback : undefined;
+}
+
+function functionAround(node: ts.Node): ts.Node | undefined {
+  return ts.findAncestor(node.parent, ts.isFunctionLike);
+}
+
+function methodOf(call: ts.Node): string | undefined {
+  const callee = ts.isCallExpression(call) ? unwrapped(call.expression) : undefined;
+  return callee && isAccess(callee) ? accessedName(callee) : undefined;
+}
+
+/** An exception of its callback rejects the promise that such a call returns, and so does a rejection. */
+function isContinuation(call: ts.Node): boolean {
+  return ["then", "catch", "finally"].includes(methodOf(call) ?? "");
+}
+
+/** Returns the outermost expression whose value is that of a node, whenever the node is evaluated. */
+function outermost(node: ts.Node): ts.Node {
+  const { parent } = node;
+  const isBranch = ts.isConditionalExpression(parent) && parent.condition !== node;
+  const isLast =
+    ts.isBinaryExpression(parent) && parent.right === node && YIELDING_RIGHT.has(parent.operatorToken.kind);
+  return isWrapper(parent) || isBranch || isLast ? outermost(parent) : node;
+}
+
+/** Returns the function whose result an expression is. */
+function returning(value: ts.Node): ts.Node | undefined {
+  const { parent } = value;
+  return ts.isReturnStatement(parent) || ts.isArrowFunction(parent) ? functionAround(value) : undefined;
+}
+
+/** Tests whether the rejection of a call would appear wherever its exception would. */
+function isAwaited(facts: ServiceFacts, call: ts.Node, seen: Set<ts.Node>): boolean {
+  const value = outermost(call);
+  if (ts.isAwaitExpression(value.parent)) return true;
+  const code = returning(value);
+  const guard = ts.findAncestor(value, (node) => ts.isTryStatement(node) && encloses(node.tryBlock, value));
+  if (code === undefined || (guard !== undefined && encloses(code, guard))) return false;
+  if (hasModifier(code, ts.SyntaxKind.AsyncKeyword) || seen.has(code)) return true;
+  seen.add(code);
+  const callers = facts.callersOf(code);
+  // The runtime awaits the result of a method that the application has called.
+  if (callers.length === 0) return facts.service.methods.values().some((method) => method === code);
+  return callers.every((caller) =>
+    operandWith(facts, caller, ({ node }) => node === code) === undefined
+      ? ts.isCallExpression(caller) && isAwaited(facts, caller, seen)
+      : isContinuation(caller),
   );
 }
 
-/** Finds the void calls that a hosted service waits for. Its analysis assumes that they suspend nothing. */
-export function findAwaitedVoidCalls(facts: ServiceFacts): readonly Diagnostic[] {
-  const { open, methods } = facts.service;
-  const { checker, root } = open;
-  const { callees } = facts.pointsTo.heap;
-  const continuations = facts
-    .effects("defer", "call")
-    .flatMap(({ node }) => (mayBePromise(node, checker) ? [...(callees.get(node) ?? [])] : []));
-  const asynchronous = functionsOf(facts).filter((code) => hasModifier(code, ts.SyntaxKind.AsyncKeyword));
-  const waiting = [...methods.values(), ...continuations, ...asynchronous].filter(isCode);
-  const returned = new Set<ts.Node>(waiting.flatMap(returnedBy).map(unwrapped));
+/** Follows a promise through chains and results, to a place that drops it without a handler for its rejection. */
+function whereDropped(facts: ServiceFacts, call: ts.Node, seen: Set<ts.Node>): ts.Node | undefined {
+  const isHandled = ts.isCallExpression(call) && call.arguments.length > (methodOf(call) === "catch" ? 0 : 1);
+  if (seen.has(call) || (isContinuation(call) && isHandled)) return undefined;
+  seen.add(call);
+  const value = outermost(call);
+  const { parent } = value;
+  if (isAccess(parent) && isContinuation(parent.parent)) return whereDropped(facts, parent.parent, seen);
+  if (isDropped(call, facts.service.open.checker)) return call;
+  const code = returning(value);
+  if (code === undefined || hasModifier(code, ts.SyntaxKind.AsyncKeyword)) return undefined;
   return facts
-    .effects("send", "call")
-    .filter(({ objects }) => [...objects].some(({ kind, name }) => kind === "handle" && name !== "port"))
-    .filter(({ node }) => !mayBePromise(node, checker) && (isAwaited(node) || returned.has(node)))
-    .map(({ node }) =>
-      createDiagnostic("RVN196", "this service cannot wait for a handle's void method", spanOf(node, root), {
-        label: "the result of this call is awaited or returned",
-        help: "declare the handle's method as returning a promise, or make the call a statement of its own.",
+    .callersOf(code)
+    .filter((caller) => isContinuation(caller) || !operandWith(facts, caller, ({ node }) => node === code))
+    .map((caller) => whereDropped(facts, caller, seen))
+    .find((dropped) => dropped !== undefined);
+}
+
+function reportDropped(facts: ServiceFacts, node: ts.Node, isCall: boolean): Diagnostic {
+  const handler = ".catch((error: unknown) => console.error(error))";
+  return createDiagnostic(
+    "RVN197",
+    "this drops the promise of a call into the application",
+    spanOf(node, facts.service.open.root),
+    {
+      scenario: ["if it fails, the plain class throws or ends the process. A thread would only log that."],
+      help: "await the call, or handle its failure with `catch`.",
+      fixes: isCall ? [{ title: "Log the failure", edits: [editOf(facts, node, node.end, node.end, handler)] }] : [],
+    },
+  );
+}
+
+/** Code that is not read awaits no `void` method. */
+function checkPassed(facts: ServiceFacts): readonly Diagnostic[] {
+  const { checker, root } = facts.service.open;
+  const hasVoidMethod = (object: AbstractObject): boolean =>
+    isHandle(object) && Object.values(handleOf(checker.getTypeAtLocation(object.node), checker) ?? {}).includes("void");
+  const calls = new Set(facts.effects("foreign", "call").map(({ node }) => node));
+  return [...calls]
+    .flatMap((call) => (ts.isCallExpression(call) || ts.isNewExpression(call) ? (call.arguments ?? []) : []))
+    .filter((operand) => {
+      const isWritten = (object: AbstractObject): boolean => isHandle(object) || encloses(operand, object.node);
+      return [...reachableFrom(facts.valuesOf(operand), isWritten)].some(hasVoidMethod);
+    })
+    .map((operand) =>
+      createDiagnostic("RVN197", "this passes a handle to code that may not await its calls", spanOf(operand, root), {
+        label: "Riven does not read the code that receives this",
+        help: "pass `sink(handle)`, if a failure may be discarded. Or declare the handle's methods as returning promises.",
       }),
     );
+}
+
+/** The sink of a handle sends each call to the application, and returns nothing. */
+function checkSinks(facts: ServiceFacts): readonly Diagnostic[] {
+  const { open, isWhole } = facts.service;
+  const { checker, root } = open;
+  const wrapsHandle = ({ node, phase }: AbstractObject): boolean => {
+    const operand = ts.isCallExpression(node) && phase !== "load" ? node.arguments[0] : undefined;
+    if (operand === undefined || handleOf(checker.getTypeAtLocation(operand), checker) === undefined) return false;
+    return phase === "call" ? facts.valuesOf(operand).some(isHandle) : isPath(operand) && isParameter(operand);
+  };
+  const isParameter = (path: ts.Node): boolean => {
+    const declaration = checker.getSymbolAtLocation(path)?.valueDeclaration;
+    return declaration !== undefined && ts.isParameter(declaration);
+  };
+  const callsIn = (phase: "construct" | "call"): readonly ts.Node[] =>
+    facts.effects("sink", phase).flatMap(({ node, objects }) => ([...objects].some(wrapsHandle) ? node : []));
+  const hasValue = (call: ts.Node): boolean => {
+    const promise = membersOf(checker.getTypeAtLocation(call)).find(isThenable);
+    const type = promise && checker.getAwaitedType(promise);
+    return type !== undefined && membersOf(type).some(({ flags }) => (flags & ts.TypeFlags.VoidLike) === 0);
+  };
+  return [
+    ...(isWhole ? [] : callsIn("construct")).map((node) =>
+      createDiagnostic("RVN196", "each thread would make this call of the constructor", spanOf(node, root), {
+        label: "every thread constructs an instance",
+        help: "make the call in a method, or in the application.",
+      }),
+    ),
+    ...callsIn("call")
+      .filter((node) => hasValue(node) && !isIgnored(node, checker))
+      .map((node) =>
+        createDiagnostic("RVN197", "this uses the result of a call through a sink", spanOf(node, root), {
+          label: "nothing flows back from a sink, whatever its type says",
+          help: "await the call of the handle itself.",
+        }),
+      ),
+  ];
+}
+
+export function editOf(facts: ServiceFacts, node: ts.Node, start: number, end: number, newText: string): Edit {
+  return { span: spanOfOffsets(node.getSourceFile(), start, end, spanOf(node, facts.service.open.root).file), newText };
+}
+
+/** No code follows the last statement of an async function, so no other call can come between. */
+function awaitLast(facts: ServiceFacts, call: ts.Node, isOneOfSeveral: boolean): readonly Fix[] {
+  const [statement, code] = [call.parent, functionAround(call)];
+  const body = statement.parent;
+  const isLast = ts.isBlock(body) && body.parent === code && body.statements.at(-1) === statement;
+  if (!isLast || isOneOfSeveral || !ts.isExpressionStatement(statement)) return [];
+  const edits = [editOf(facts, call, call.getStart(), call.getStart(), "await ")];
+  return hasModifier(body.parent, ts.SyntaxKind.AsyncKeyword) ? [{ title: "Await the call", edits }] : [];
+}
+
+function callThroughSink(facts: ServiceFacts, call: ts.Node): readonly Fix[] {
+  if (!ts.isCallExpression(call)) return [];
+  const callee = unwrapped(call.expression);
+  const isMethod = isAccess(callee) && facts.valuesOf(callee.expression).some(isHandle);
+  const [handle, user] = isMethod ? [callee.expression, callee] : [call.expression, call];
+  const file = call.getSourceFile();
+  const { checker } = facts.service.open;
+  const known = checker.resolveName("sink", call, ts.SymbolFlags.Value | ts.SymbolFlags.Alias, false);
+  const imported = known === undefined ? importNames(file, "riven", ["sink"]) : undefined;
+  // The sink of an absent handle discards the call.
+  const end = user.questionDotToken?.end ?? handle.end;
+  const closing = user.questionDotToken && ts.isPropertyAccessExpression(user) ? ")." : ")";
+  const edits = [
+    ...(imported ? [editOf(facts, call, imported.span.start, imported.span.end, imported.newText)] : []),
+    editOf(facts, call, handle.getStart(), handle.getStart(), "sink("),
+    editOf(facts, call, handle.end, end, closing),
+  ];
+  return [{ title: "Call it through `sink`, if its failure may be discarded", edits, addsAssumption: true }];
 }

@@ -1,7 +1,7 @@
 /** Derives the one description of a protocol's types that validation, storage and generated clients share. */
 import type { HandlerSchema, NamedSchema, ProtocolSchema, RoleSchema } from "../../../decorators/schema.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/conventions.ts";
-import { ts } from "ts-morph";
+import { Node, ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
 import { type SendEffect, usesScheduler } from "../../model/effect.ts";
 import { findRole, type Handler, type Protocol, type Role, sendsIn, writesTo } from "../../model/protocol.ts";
@@ -13,8 +13,10 @@ import { injectedTimers } from "../read/injectedClasses.ts";
 import { readProtocol } from "../read/readProtocol.ts";
 import { readSignatures } from "../read/signatures.ts";
 import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";
+import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { named } from "../types/describeType.ts";
 import { exchangesObjects } from "../types/frozenData.ts";
+import { handleOf } from "../types/handleOf.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { describeHandle } from "../types/payloadType.ts";
 import { opaqueCausesIn } from "../warnOfOpaqueRoles.ts";
@@ -65,7 +67,9 @@ export function deriveSchema(
     if (isRest !== (declaration.dotDotDotToken !== undefined)) return [];
     const [type, isOptional] = [checker.getTypeOfSymbol(parameter), checker.isOptionalParameter(declaration)];
     const handle = role.takesHandles && describeHandle(parameter.name, type, isOptional, checker, describe);
-    return [handle ?? named(parameter.name, describe(type), isOptional)];
+    const sink =
+      role.isService === true && isOnlyWrappedInSink(declaration, open) ? handleOf(type, checker) : undefined;
+    return [handle ?? { ...named(parameter.name, describe(type), isOptional), ...(sink && { sink }) }];
   };
 
   const describeHandler = (role: Role, handler: Handler): HandlerSchema => {
@@ -181,4 +185,19 @@ function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): 
     return reachesReceiver && (effect.unproven === true || receiver.isPayloadListed === true);
   };
   return !isFollowed(role) || role.handlers.flatMap(sendsIn).some(isUnproven);
+}
+
+/** Tests for `constructor(log: Log) { this.log = sink(log); }`. */
+function isOnlyWrappedInSink(parameter: ts.ParameterDeclaration, open: OpenProject): boolean {
+  const { parent: code, name } = parameter;
+  if (!ts.isIdentifier(name) || ts.isParameterPropertyDeclaration(parameter, code)) return false;
+  const wrapped = open
+    .fileAt(code.getSourceFile().fileName)
+    ?.getDescendantAtStartWithWidth(name.getStart(), name.getWidth());
+  const uses = Node.isIdentifier(wrapped)
+    ? wrapped.getParent().getParent()?.getDescendantsOfKind(ts.SyntaxKind.Identifier)
+    : [];
+  const own =
+    uses?.filter((use) => use !== wrapped && use.getSymbol()?.compilerSymbol.valueDeclaration === parameter) ?? [];
+  return own.length > 0 && own.every((use) => rivenCall(use.getParent()) === "sink");
 }

@@ -20,6 +20,8 @@ import { copyPayload } from "../../wire/codec/copyPayload.ts";
 import { decodePayload } from "../../wire/codec/payloadDecoder.ts";
 import type { Message } from "../../wire/message.ts";
 import { argumentListOf } from "../../system/argumentLists.ts";
+import { callWithoutChange } from "../../system/unchangedArguments.ts";
+import type { Log } from "../../wire/log.ts";
 
 /** The longest wait for disposal. A pool that waits for a hanging query must not block the next incarnation. */
 const DISPOSAL_MILLISECONDS = 1000;
@@ -44,19 +46,21 @@ export function bindPort(deployment: Deployment, outbox: MessageSender, name: st
   return Object.freeze(port);
 }
 
-/** Calls a method of a port's implementation with mutable copies of the arguments in a payload. */
+/** Calls a method of a port's implementation with copies of the arguments in a payload, which it must not change. */
 export function callPort(
   deployment: Deployment,
   port: string,
   service: object,
   method: string,
   payload: unknown,
+  log?: Log,
 ): unknown {
   const implementation: unknown = Reflect.get(service, method);
   if (typeof implementation !== "function") throw new TypeError(`The port ${port} has no method ${method}.`);
   const copy = copyPayload(payload) as { readonly [parameter: string]: unknown };
   const values = parametersOf(deployment, port, method).map((name) => copy[name]);
-  return Reflect.apply(implementation, service, values);
+  const call = (): unknown => Reflect.apply(implementation, service, values);
+  return callWithoutChange(`${method} of the port ${port}`, values, call, log);
 }
 
 function parametersOf({ schema }: Deployment, port: string, method: string): readonly string[] {
@@ -122,7 +126,7 @@ class OpenPorts implements PortCalls {
   }
 
   async #answer(asker: DeployedInstance, message: Message): Promise<void> {
-    const { deployment, send } = this.#options;
+    const { deployment, send, log } = this.#options;
     const { destination, handler, ask: address } = message;
     const { role: port, node } = destination;
     const ask = deployment.roles.get(port)?.handlers.get(handler)?.ask as DeployedAsk;
@@ -132,7 +136,14 @@ class OpenPorts implements PortCalls {
       const result =
         port === APPLICATION_PORT
           ? this.#callApplication(message)
-          : callPort(deployment, port, await this.#objects.get(asker, port), handler, decodePayload(message.payload));
+          : callPort(
+              deployment,
+              port,
+              await this.#objects.get(asker, port),
+              handler,
+              decodePayload(message.payload),
+              log,
+            );
       reply = replyWith(await result, request, node);
     } catch (error) {
       reply = rejectionTo(request, node, error);

@@ -1,14 +1,16 @@
 /**
  * A thread's end of the application's port: the proxies of handles and sinks, and the events.
  *
- *     @Ask() sit(table: string, socket: Pick<WebSocket, "send">) { this.seats.set(table, socket); }
+ *     @Ask() sit(table: string, socket: Pick<WebSocket, "send">) { this.seats.set(table, sink(socket)); }
  *
+ * A call of a proxy is a request. A call of its sink is one message, without a reply.
  * A thread has one proxy for each object, so `===` holds. When it has collected that proxy, the application forgets the object.
  */
 import { EventEmitter } from "node:events";
 import { BOUND } from "../../../decorators/binding.ts";
 import type { HandleSchema, NamedSchema, RoleSchema } from "../../../decorators/schema.ts";
 import { handlesOf } from "../../../decorators/schemaTests.ts";
+import { copyForSink, declareSink } from "../../../decorators/sink.ts";
 import {
   EMITTER,
   isFunctionHandle,
@@ -16,6 +18,7 @@ import {
   type HandleRelease,
   type ObjectUse,
 } from "../../system/applicationPort.ts";
+import { isSimpleData } from "../../system/isSimpleData.ts";
 import type { Packing } from "../../system/packing.ts";
 import { inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
 import { MAX_PAYLOAD_BYTES } from "../../wire/message.ts";
@@ -27,7 +30,7 @@ const OWNER = Symbol("riven.handle");
 interface Received {
   readonly number: number;
   readonly proxy: WeakRef<object>;
-  /** The methods that return a promise, in any type as which the object has been passed. */
+  /** The methods that may have a result, in any type as which the object has been passed. */
   readonly asked: Set<string>;
   receipts: number;
 }
@@ -93,9 +96,10 @@ export class Callbacks {
     target: ObjectUse["target"],
     path: readonly string[],
     values: readonly unknown[],
+    isVoid = false,
   ): PromiseLike<unknown> | undefined {
-    return this.#link.send("ask", { target, path, values: this.#packing.wrap(values) }) as
-      PromiseLike<unknown> | undefined;
+    const use = { target, path, values: this.#packing.wrap(values), ...(isVoid && { isVoid }) };
+    return this.#link.send("ask", use) as PromiseLike<unknown> | undefined;
   }
 
   /**
@@ -104,23 +108,12 @@ export class Callbacks {
    * @param root Is kept alive by everything that was derived from it.
    */
   sinkAt(target: number, path: readonly string[] = [], root: object = {}): object {
-    const post = (kind: "tell" | "set", at: readonly string[], values: readonly unknown[], result?: number): void => {
-      this.#reporting(() => {
-        const packed = this.#packing.pack(values, "flatten");
-        // The outbox would fail the activation.
-        if (packed.length > MAX_PAYLOAD_BYTES / 2) throw new RangeError("A sink's arguments are too large to be sent.");
-        const use = { target, path: at, values: { packed }, ...(result !== undefined && { result }) };
-        const mustWait = this.#early === undefined && this.#link.isBusy();
-        if (mustWait) inEmptyContext(() => nextTurn(() => this.#reporting(() => this.#post(kind, use))));
-        else this.#post(kind, use);
-      });
-    };
     const call = (...values: readonly unknown[]): object => {
       // The copy of `log.info.bind(log)` would lack its receiver.
       if (path.at(-1) === "bind" && values.length === 1 && typeof values[0] === "function")
         return this.sinkAt(target, path.slice(0, -1), root);
       const [result, holder] = [this.#numberResult(), {}];
-      post("tell", path, values, result);
+      this.#postToSink("tell", { target, path, result }, values);
       this.#collected.register(holder, result);
       return this.sinkAt(result, [], holder);
     };
@@ -129,7 +122,7 @@ export class Callbacks {
         if (name === Symbol.toPrimitive) return () => "[sink]";
         return typeof name === "symbol" || name === "then" ? undefined : this.sinkAt(target, [...path, name], root);
       },
-      set: (_, name, value) => (post("set", [...path, String(name)], [value]), true),
+      set: (_, name, value) => (this.#postToSink("set", { target, path: [...path, String(name)] }, [value]), true),
     });
   }
 
@@ -144,22 +137,22 @@ export class Callbacks {
     return -(++this.#results * this.#link.instances + this.#link.instance);
   }
 
-  /**
-   * TypeScript admits an async function as a `void` method, and the plain class may wait for its promise. The result is a
-   * thenable, so that only a call which some code awaits costs a reply.
-   */
-  #tell(target: number, path: readonly string[], values: readonly unknown[]): PromiseLike<void> {
-    const use = { target, path, values: this.#packing.wrap(values), call: this.#numberResult() };
-    this.#post("tell", use);
-    return {
-      then: (onEnd, onFailure) => {
-        // The analysis of hosted code assumes that this call suspends nothing.
-        if (this.#packing.isHosted)
-          throw new TypeError("This service cannot wait for a handle's void method. Declare its result as a promise.");
-        const reply = this.#link.send("ask", { ...use, values: { data: [] } }) as PromiseLike<unknown>;
-        return reply.then((): void => undefined).then(onEnd, onFailure);
-      },
-    };
+  #postToSink(kind: "tell" | "set", at: Omit<ObjectUse, "values">, values: readonly unknown[]): void {
+    this.#reporting(() => {
+      const packed = this.#packing.pack(values, "flatten");
+      // The outbox would fail the activation.
+      if (packed.length > MAX_PAYLOAD_BYTES / 2) throw new RangeError("A sink's arguments are too large to be sent.");
+      const use = { ...at, values: { packed } };
+      const mustWait = this.#early === undefined && this.#link.isBusy();
+      if (mustWait) inEmptyContext(() => nextTurn(() => this.#reporting(() => this.#post(kind, use))));
+      else this.#post(kind, use);
+    });
+  }
+
+  /** Makes a call through the sink of a handle. A broadcast makes many, so simple data takes the codec. */
+  #tell(target: number, path: readonly string[], values: readonly unknown[]): void {
+    if (this.#link.isBusy() || !isSimpleData(values)) this.#postToSink("tell", { target, path }, copyForSink(values));
+    else this.#post("tell", { target, path, values: this.#packing.wrap(values) });
   }
 
   #reporting(work: () => void): void {
@@ -187,17 +180,29 @@ export class Callbacks {
   }
 
   #createProxy(target: number, asked: ReadonlySet<string>): object {
-    const methodOf = (name: string, path = [name]): object => {
-      return (...values: readonly unknown[]) =>
-        asked.has(name) ? this.ask(target, path, values) : this.#tell(target, path, values);
+    const create = (methodOf: (path: string[], name: string) => object, owner?: object): object => {
+      const proxy = Object.defineProperty(isFunctionHandle(target) ? methodOf([], "") : {}, BOUND, { value: true });
+      // The application forgets the object with its proxy, and code may keep only the sink, or only a method.
+      const keeping = (holder: object): object => Object.defineProperty(holder, OWNER, { value: owner ?? proxy });
+      for (const name of this.#methods)
+        if (name !== "") Object.defineProperty(proxy, name, { value: keeping(methodOf([name], name)) });
+      return Object.freeze(keeping(proxy));
     };
-    const proxy = Object.defineProperty(isFunctionHandle(target) ? methodOf("", []) : {}, BOUND, { value: true });
-    for (const name of this.#methods) {
-      // Code may keep a method without its object.
-      const value = Object.defineProperty(methodOf(name), OWNER, { value: proxy });
-      if (name !== "") Object.defineProperty(proxy, name, { value });
-    }
-    return Object.freeze(proxy);
+    const proxy = create(
+      (path, name) =>
+        (...values: unknown[]) =>
+          this.ask(target, path, values, !asked.has(name)),
+    );
+    declareSink(
+      proxy,
+      create(
+        (path) =>
+          (...values: unknown[]) =>
+            this.#tell(target, path, values),
+        proxy,
+      ),
+    );
+    return proxy;
   }
 
   #release(held: Received | number): void {

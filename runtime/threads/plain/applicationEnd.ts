@@ -10,6 +10,7 @@ import { chargeOf, FrameLinks } from "../frameLinks.ts";
 import type { ServiceCall } from "../serviceMethods.ts";
 import { Shutdown } from "../shutdown.ts";
 import { Throttle } from "../throttle.ts";
+import { WholeTurns } from "../wholeTurns.ts";
 import type { Workers } from "../workers.ts";
 import { callEncoderOf } from "./callEncoder.ts";
 import type { DescribedMethod, KnownPath, PlainDescription } from "./describePlain.ts";
@@ -31,14 +32,11 @@ export class ApplicationEnd {
   readonly shutdown: Shutdown;
   readonly #options: ApplicationEndOptions;
   readonly #threads: number;
-  readonly #backlogs: Backlogs;
   readonly #links: FrameLinks<EntryWriter>;
   readonly #throttle: Throttle<Call>;
   readonly #calls: PendingCalls;
   /** By thread, the calls that it has answered in its open turn. */
   readonly #answered: Call[][];
-  /** The charges for the frames that have arrived. The workers may send more once the application has reacted to them. */
-  readonly #charges: number[] = [];
   #untraced = TRACED_CALLS;
   #isFlushDue = false;
   #closed: { readonly reason: string; readonly cause: unknown } | undefined;
@@ -47,18 +45,19 @@ export class ApplicationEnd {
     this.workers = workers;
     this.#options = options;
     this.#threads = workers.ports.length - 1;
-    this.#backlogs = backlogs;
     this.#answered = Array.from({ length: this.#threads }, () => []);
+    const turns = new WholeTurns<Entry>(backlogs, (entries, thread) => {
+      workers.receiveReports(thread);
+      if (workers.checkCode()) this.#receive(entries, 0, thread);
+    });
     this.#links = new FrameLinks({
       ports: workers.ports,
       backlogs,
       createWriter: (post) => new EntryWriter(post),
-      onFrame: (frame, attachments, thread) => {
+      onFrame(frame, attachments, thread, endsTurn) {
         const entries = readEntries(frame, attachments);
-        this.#charges.push(chargeOf(frame, entries.length, attachments));
-        this.#flushLater();
-        workers.receiveReports(thread);
-        if (workers.checkCode()) this.#receive(entries, 0, thread);
+        const charge = chargeOf(frame, entries.length, attachments);
+        turns.push(thread, entries, charge, endsTurn || !options.description.callsBack);
       },
     });
     this.#throttle = new Throttle(this.#links, backlogs, workers.checkCode);
@@ -123,8 +122,6 @@ export class ApplicationEnd {
   readonly #flush = (): void => {
     this.#isFlushDue = false;
     this.#throttle.flush();
-    for (const charge of this.#charges) this.#backlogs.discharge(this.#threads, charge);
-    this.#charges.length = 0;
   };
 
   /** A caller that subscribes after `await game.join(room)` must get the next event, so its continuation runs first. */
@@ -171,8 +168,7 @@ export class ApplicationEnd {
   #tell(entry: Entry): void {
     const { description, application } = this.#options;
     const { path, codec } = description.paths[entry.index] as KnownPath;
-    const call = entry.number === 0 ? undefined : entry.number;
-    application.tell({ target: entry.target, path, values: { data: codec.read(entry) }, call });
+    application.tell({ target: entry.target, path, values: { data: codec.read(entry) } });
   }
 
   #operate(entry: Entry, thread: number): void {

@@ -18,7 +18,7 @@ export const ANSWER = 1;
 export const PART = 2;
 /** To the application: the outcome of a call. It has no payload if the result is undefined. */
 export const REPLY = 3;
-/** To the application: calls the known path `index` of the object `target`. `number` is `ObjectUse.call`, or 0. */
+/** To the application: calls the known path `index` of the object `target`. */
 export const TELL = 4;
 /** To the application: any other use of its objects, by the operation `index`. An `ask` is the request `number`. */
 export const USE = 5;

@@ -111,14 +111,21 @@ export class WorkerEnd {
     // This is no message, of which a lone one would make the thread poll.
     if (this.#hasReplied) this.#writer.append(END_OF_TURN, 0, NO_CALL, NO_PAYLOAD);
     this.#hasReplied = false;
-    this.#options.links.flush();
+    const { links, description } = this.#options;
+    if (links.flush() > 0 && description.callsBack) links.waitForApplication();
   }
 
-  /** Events and the `void` calls of handles are frequent, so their entries hold only the arguments. */
-  #tellBriefly({ target, path, values, result, call: number }: ObjectUse, call: number): boolean {
+  /** Sends the last output. */
+  close(): void {
+    this.flush();
+    this.#options.links.close();
+  }
+
+  /** Events and the calls of a handle's sink are frequent, so their entries hold only the arguments. */
+  #tellBriefly({ target, path, values, result }: ObjectUse, call: number): boolean {
     const known = path.length > 1 || result !== undefined ? undefined : this.#paths.get(path[0] ?? "");
     if (known === undefined || !("data" in values)) return false;
-    this.#append(TELL, known.index, call, known.codec.write(values.data, this.#rules), number, target as number);
+    this.#append(TELL, known.index, call, known.codec.write(values.data, this.#rules), 0, target as number);
     return true;
   }
 

@@ -53,7 +53,7 @@ describe("events", () => {
 
   it.each([
     ["a continuation", bump('await Promise.resolve(); count > 1 && this.emit("bumped", ...[room, count]);')],
-    ["a method, with an error", bump('this.emit("error", new Error(room, { cause: new RangeError(`${count}`) }));')],
+    ["a method, with an error", bump('this.emit("failed", new Error(room, { cause: new RangeError(`${count}`) }));')],
     ["a timer", bump('setTimeout(() => this.emit("late", this.counts.get(room)), 5);')],
     ["a class with a `#` field", `#seen = new Set<string>(); ${bump('this.#seen.add(room); this.emit("seen");')}`],
     ["a periodic loop", '@Every(50) tick(): void { for (const [room, n] of this.counts) this.emit("tick", room, n); }'],
@@ -114,7 +114,7 @@ describe("handles", () => {
   it("are kept in volatile state, and are sent as numbers", () => {
     const { verdict, schema } = check(`${MEMBERS}
       @Ask() leave(room: string, socket: Connection): void { this.members.get(room)?.delete(socket); }
-      ${bump("for (const socket of this.members.get(room) ?? []) socket.send(String(count));")}`);
+      ${bump("for (const socket of this.members.get(room) ?? []) sink(socket).send(String(count));")}`);
     expect(verdict).toMatch(ACCEPTED);
     expect(schema?.handlers["join"]?.payload).toMatchObject({
       properties: [{ name: "room" }, { name: "socket", schema: { kind: "number" }, handle: { send: "void" } }],
@@ -122,22 +122,23 @@ describe("handles", () => {
   });
 
   it.each([
-    ["an optional callback", bump("done?.(count);", "done?: (count: number) => void")],
+    ["an optional callback", bump("sink(done)(count);", "done?: (count: number) => void")],
     [
       "a promise",
       '@Ask() async load(room: string, pool: Pool) { this.counts.set(room, (await pool.query("")).rows.length); }',
     ],
-    ["the only argument", '@Ask() greet(socket: Connection): void { socket.send("hello"); }'],
+    ["the only argument", '@Ask() greet(socket: Connection): void { sink(socket).send("hello"); }'],
+    ["a void method that is awaited", bump("await done(count);", "done: (count: number) => void")],
     [
       "a stored function",
       `private readonly watchers = new Map<string, (count: number) => void>();
-       @Ask() watch(room: string, tell: (count: number) => void): void { this.watchers.set(room, tell); }
+       @Ask() watch(room: string, tell: (count: number) => void): void { this.watchers.set(room, sink(tell)); }
        ${bump("this.watchers.get(room)?.(count);")}`,
     ],
     [
       "called in a periodic loop",
       `constructor(private readonly log: Connection) {}
-       @Every(50) ping(): void { for (const room of this.counts.keys()) this.log.send(room); }`,
+       @Every(50) ping(): void { for (const room of this.counts.keys()) sink(this.log).send(room); }`,
     ],
   ])("may be %s", (_, members) => {
     expect(check(members).verdict).toMatch(ACCEPTED);
@@ -155,7 +156,8 @@ describe("handles", () => {
     const withDefault = "constructor(private readonly log: (text: string) => void = () => undefined) {}";
     expect(handles(withDefault + bump("this.log(room);"))).toEqual([]);
     const inSink = "private readonly log; constructor(log: Connection) { this.log = sink(log); }";
-    expect(handles(inSink + bump("this.log.send(room);"))).toEqual([]);
+    const { parameters } = check(inSink + bump("this.log.send(room);")).schema ?? {};
+    expect(parameters).toEqual([{ name: "log", schema: expect.anything() as unknown, sink: { send: "void" } }]);
   });
 
   it.each([

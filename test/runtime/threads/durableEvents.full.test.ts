@@ -175,7 +175,7 @@ it("sends errors whole, but for their private members and a port's classes", asy
   expect(bounced).not.toBeInstanceOf(InvalidArgumentError);
 
   const emitted: Error[] = [];
-  members.on("error", (error) => emitted.push(error));
+  members.on("failed", (error) => emitted.push(error));
   await members.complain("b");
   expect(emitted.map((error) => [String(error), String(error.cause)])).toEqual([
     ["RangeError: b", "TypeError: unknown"],

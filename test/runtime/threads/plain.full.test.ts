@@ -126,11 +126,6 @@ it("gives a thread one proxy for each handle, whose calls run in the caller's co
   await expect(rooms.sit("hall", "ada", 2 as never)).rejects.toThrow(NotSent);
 });
 
-it("logs the failure of a handle's call that returns nothing", async () => {
-  await rooms.sit("hall", "ada", { send: () => void JSON.parse("{") });
-  expect(lines.at(-1)).toMatch(/^Rooms has called send of the application, which failed\. SyntaxError/);
-});
-
 it("keeps the class of an immutable instance in arguments, results and events", async () => {
   const paid: Money[] = [];
   rooms.on("paid", (pot) => paid.push(pot));
@@ -188,9 +183,9 @@ it("has a clock that moves within a call", async () => {
 });
 
 it("passes the calls of sinks and the console's lines to the application before the reply", async () => {
-  const write = jest.spyOn(process.stdout, "write").mockReturnValue(true);
-  await rooms.note("hall").finally(() => expect(write.mock.calls.join()).toBe("noted hall\n"));
-  write.mockRestore();
+  const log = jest.spyOn(console, "log").mockReturnValue();
+  await rooms.note("hall").finally(() => expect(log.mock.calls).toEqual([["noted hall"]]));
+  log.mockRestore();
   expect(heard.splice(0)).toEqual([
     { id: "hall", error: expect.objectContaining({ room: "hall" }) as unknown },
     "hall++",

@@ -15,7 +15,7 @@ const cwd = writeTemporaryProject({
       @Ask() async take(queue: string, tell: (ticket: number) => void): Promise<number> {
         const ticket = uniqueId() * this.step + (await this.prices.of(queue));
         this.last.set(queue, ticket);
-        tell(ticket);
+        await tell(ticket);
         return ticket;
       }
     }`,

@@ -78,10 +78,10 @@ const cwd = writeTemporaryProject(
     await client.at(Bank, "bank-1").pay("alice", opened.payload.token, 3);
     await running.stop();`,
     "ledger/ledger.ts": ledger(CHECKSUM).replace("SIZE", "1"),
-    "logins/logins.ts": `import { Ask, Service } from "riven";
+    "logins/logins.ts": `import { Ask, Service, sink } from "riven";
     @Service() export class Logins {
       constructor(private readonly db: { find(id: string): Promise<string> }) {}
-      @Ask() greet(user: string, socket: { send(text: string): void }): Promise<string> { socket.send(user); return this.db.find(user); }
+      @Ask() greet(user: string, socket: { send(text: string): void }): Promise<string> { sink(socket).send(user); return this.db.find(user); }
     }`,
     "logins.ts": `import { Logins } from "./logins/logins.ts";
     class Remote { url = "db://ada:hunter2@db"; send() {} async find(id: string) { return id; } }

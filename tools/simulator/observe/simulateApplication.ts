@@ -6,6 +6,7 @@
  */
 import { BOUND } from "../../../decorators/binding.ts";
 import type { NamedSchema, Schema } from "../../../decorators/schema.ts";
+import { declareSink } from "../../../decorators/sink.ts";
 import {
   APPLICATION_PORT,
   dataOfError,
@@ -30,7 +31,7 @@ export const simulateApplication: NonNullable<Parts["service"]> = ({ deployment,
   const port = deployment.roles.get(APPLICATION_PORT) as DeployedRole;
   const handles = new Map<string, object>();
 
-  /** @param reply The type of the answer, if the method returns a promise. */
+  /** @param reply The type of the answer, unless the call is that of a sink or an event. */
   const methodOf =
     (target: string, name: string, reply?: Schema) =>
     (...values: readonly unknown[]): unknown => {
@@ -42,10 +43,18 @@ export const simulateApplication: NonNullable<Parts["service"]> = ({ deployment,
     };
 
   function createHandle(target: string, { handle: methods = {}, replies = {} }: NamedSchema): object {
-    const handle = "" in methods ? methodOf(target, "", replies[""]) : {};
-    for (const name of Object.keys(methods))
-      if (name !== "") Object.defineProperty(handle, name, { value: methodOf(target, name, replies[name]) });
-    return Object.freeze(Object.defineProperty(handle, BOUND, { value: true }));
+    const create = (replyOf: (name: string) => Schema | undefined): object => {
+      const handle = "" in methods ? methodOf(target, "", replyOf("")) : {};
+      for (const name of Object.keys(methods))
+        if (name !== "") Object.defineProperty(handle, name, { value: methodOf(target, name, replyOf(name)) });
+      return Object.freeze(Object.defineProperty(handle, BOUND, { value: true }));
+    };
+    const handle = create((name) => replies[name] ?? { kind: "undefined" });
+    declareSink(
+      handle,
+      create(() => undefined),
+    );
+    return handle;
   }
 
   const receive = (parameters: readonly NamedSchema[], values: readonly unknown[]): unknown[] =>

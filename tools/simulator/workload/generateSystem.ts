@@ -139,7 +139,8 @@ function defaultArgument(
     return generateValue(parameter.schema, source);
   } catch (error) {
     if (!(error instanceof UninhabitedError)) throw error;
-    if (optional) return undefined;
+    // A simulation skips the calls of a sink.
+    if (optional || parameter.sink !== undefined) return undefined;
     throw new Error(
       `The parameter ${parameter.name} of ${role}'s constructor has no default. ${error.message} ` +
         `Give the parameter a default value, or pass one in run.ts: instances(${role}, 1, ${parameter.name}).`,

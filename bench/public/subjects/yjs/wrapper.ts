@@ -1,5 +1,5 @@
 import { EventEmitter, once } from "node:events";
-import { Ask, Service } from "riven";
+import { Ask, Service, sink } from "riven";
 import { Doc } from "yjs";
 import { createYjsServer, type IWebSocket, type YjsServer } from "yjs-server";
 
@@ -10,8 +10,8 @@ export class Rooms {
   @Ask() async join(room: string, client: number, socket: { send(bytes: Uint8Array): void; close(): void }) {
     const create = () => ({ server: createYjsServer({ createDoc: () => new Doc() }), peers: new Map() });
     const { server, peers } = this.rooms.getOrInsertComputed(room, create);
-    const [peer, close] = [new EventEmitter(), () => socket.close()];
-    const send = (bytes: Uint8Array) => (socket.send(bytes), peer.emit("sent"));
+    const [peer, close] = [new EventEmitter(), () => sink(socket).close()];
+    const send = (bytes: Uint8Array) => (sink(socket).send(bytes), peer.emit("sent"));
     const events = { addEventListener: peer.on, removeEventListener: peer.off, ping: () => peer.emit("pong") };
     peers.set(client, Object.assign(peer, events, { readyState: 1, send, close, terminate: close }));
     server.handleConnection(peer as unknown as IWebSocket, { url: `/${room}` });

@@ -1,6 +1,6 @@
 /** A durable service with events and handles. */
 import { EventEmitter } from "node:events";
-import { Ask, Durable, Every, Service } from "riven";
+import { Ask, Durable, Every, Service, sink } from "riven";
 
 export interface Connection {
   send(text: string): void;
@@ -38,12 +38,12 @@ export class Chat extends EventEmitter<ChatEvents> {
     const number = lines.push(text);
     this.lines.set(room, lines);
     this.emit("said", room, { number, text });
-    for (const connection of this.members.get(room) ?? []) connection.send(text);
+    for (const connection of this.members.get(room) ?? []) sink(connection).send(text);
     return number;
   }
 
   @Ask() history(room: string, each: (text: string) => void): void {
-    for (const text of this.lines.get(room) ?? []) each(text);
+    for (const text of this.lines.get(room) ?? []) sink(each)(text);
   }
 
   @Ask() read(room: string): { all: string[]; again: string[]; last: string[] } {

@@ -42,7 +42,7 @@ const validate = pure((name: string): boolean => {
 });
 
 @Service({ borrows: ["swap"] })
-export class Members extends EventEmitter<{ error: [Error] }> {
+export class Members extends EventEmitter<{ failed: [Error] }> {
   @Durable() private readonly members = new Map<string, { aliases: string[]; tags: Set<string> }>();
   private readonly own = log.child("field");
   private readonly mail = port<{ send(to: string): Promise<void> }>("mail");
@@ -86,7 +86,7 @@ export class Members extends EventEmitter<{ error: [Error] }> {
   }
 
   @Ask() complain(name: string): void {
-    if (!this.members.has(name)) this.emit("error", new RangeError(name, { cause: new TypeError("unknown") }));
+    if (!this.members.has(name)) this.emit("failed", new RangeError(name, { cause: new TypeError("unknown") }));
   }
 
   @Ask() async greet(name: string): Promise<void> {

@@ -1,6 +1,6 @@
 /** A plain service for the limits of its threads. It has no build, so a start proves it. */
 import { EventEmitter } from "node:events";
-import { Ask, Service } from "riven";
+import { Ask, Service, sink } from "riven";
 
 @Service({ isolated: ["boxes"] })
 export class Mail extends EventEmitter<{ sent: [text: string] }> {
@@ -23,7 +23,7 @@ export class Mail extends EventEmitter<{ sent: [text: string] }> {
   }
 
   @Ask() echo(bytes: Uint8Array, send: (bytes: Uint8Array) => void): Uint8Array {
-    send(bytes.slice());
+    sink(send)(bytes.slice());
     return bytes;
   }
 
@@ -44,7 +44,7 @@ export class Mail extends EventEmitter<{ sent: [text: string] }> {
   }
 
   @Ask() announceAfter(load: () => Promise<string>): void {
-    void load().then((text) => this.emit("sent", text));
+    load().then((text) => this.emit("sent", text), console.error);
   }
 
   @Ask() exit(code: number): void {

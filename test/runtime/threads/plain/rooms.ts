@@ -93,7 +93,7 @@ export class Rooms extends EventEmitter<{
     const seats = this.#rooms.get(id)?.seats ?? [];
     const isNew = !seats.includes(connection);
     if (isNew) seats.push(connection);
-    for (const seat of seats) seat.send(`${name} sits`);
+    for (const seat of seats) sink(seat).send(`${name} sits`);
     return isNew;
   }
 
@@ -106,7 +106,7 @@ export class Rooms extends EventEmitter<{
   }
 
   @Ask() later(id: string, milliseconds: number, done: (saved: string) => void): void {
-    setTimeout(() => void this.store.save(id).then(done), milliseconds);
+    setTimeout(() => void this.store.save(id).then(done).catch(console.error), milliseconds);
   }
 
   @Ask() tick(id: string): void {
@@ -144,10 +144,10 @@ export class Rooms extends EventEmitter<{
     return found;
   }
 
-  @Ask() draw(id: string, show: (board: Board) => void): Board {
+  @Ask() async draw(id: string, show: (board: Board) => void | Promise<void>): Promise<Board> {
     const board = this.boards.getOrInsert(id, { since: new Date(0), cells: new Uint8Array(4) });
     this.emit("drawn", board, [1]);
-    show(board);
+    await show(board);
     return board;
   }
 
@@ -167,7 +167,7 @@ export class Rooms extends EventEmitter<{
   }
 
   @Ask() hash(id: string, done: (hash: string) => void): void {
-    pbkdf2(id, "salt", 300_000, 8, "sha256", (_, hash) => done(hash.toString("hex")));
+    pbkdf2(id, "salt", 300_000, 8, "sha256", (_, hash) => sink(done)(hash.toString("hex")));
   }
 
   @Ask() async fetch(id: string, load: () => Promise<number>): Promise<void> {
@@ -185,7 +185,7 @@ export class Rooms extends EventEmitter<{
   }
 
   @Ask() announce(text: string): void {
-    for (const room of this.#rooms.values()) for (const seat of room.seats) seat.send(text);
+    for (const room of this.#rooms.values()) for (const seat of room.seats) sink(seat).send(text);
   }
 
   @Ask() play(id: string): void {

@@ -9,7 +9,7 @@
  * - Every access to `lines` and `members` uses the routing key as its first key.
  */
 import { EventEmitter } from "node:events";
-import { Ask, Durable } from "riven";
+import { Ask, Durable, sink } from "riven";
 import type { Archive, Connection } from "../chat.ts";
 
 // Copied from the source, which does not export this declaration.
@@ -41,12 +41,12 @@ export class ChatMain extends EventEmitter<ChatEvents> {
     const number = lines.push(text);
     this.lines.set(room, lines);
     this.emit("said", room, { number, text });
-    for (const connection of this.members.get(room) ?? []) connection.send(text);
+    for (const connection of this.members.get(room) ?? []) sink(connection).send(text);
     return number;
   }
 
   @Ask() history(room: string, each: (text: string) => void): void {
-    for (const text of this.lines.get(room) ?? []) each(text);
+    for (const text of this.lines.get(room) ?? []) sink(each)(text);
   }
 
   @Ask() read(room: string): { all: string[]; again: string[]; last: string[] } {
@@ -60,5 +60,5 @@ export class ChatMain extends EventEmitter<ChatEvents> {
     return url;
   }
 }
-// riven checksum e65674b5
+// riven checksum bf18d41c
 //# sourceMappingURL=chat.main.ts.map

@@ -28,7 +28,7 @@ const validate = pure((name: string): boolean => {
   return true;
 });
 
-export class MembersMain extends EventEmitter<{ error: [Error] }> {
+export class MembersMain extends EventEmitter<{ failed: [Error] }> {
   @Durable() private readonly members = new Map<string, { aliases: string[]; tags: Set<string> }>();
   private readonly own = log.child("field");
   private readonly mail = port<{ send(to: string): Promise<void> }>("mail");
@@ -72,12 +72,12 @@ export class MembersMain extends EventEmitter<{ error: [Error] }> {
   }
 
   @Ask() complain(name: string): void {
-    if (!this.members.has(name)) this.emit("error", new RangeError(name, { cause: new TypeError("unknown") }));
+    if (!this.members.has(name)) this.emit("failed", new RangeError(name, { cause: new TypeError("unknown") }));
   }
 
   @Ask() async greet(name: string): Promise<void> {
     if (this.members.has(name)) await this.mail.send(name);
   }
 }
-// riven checksum 04bffb27
+// riven checksum 14c43de2
 //# sourceMappingURL=members.main.ts.map

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/chat/chat.ts",
     "folder": "test/runtime/threads/chat/rewritten",
-    "digest": "e35e98b37344675d",
+    "digest": "131dc89bb7037b5f",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"]
   },
   "roles": {
@@ -263,4 +263,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum ebb2c05a
+// riven checksum a9d66b65

@@ -1,0 +1,131 @@
+/**
+ * A method does not write to what it has received while the sender could still read it. Refused, since the sender would
+ * not see the change:
+ *
+ *     @Ask() enter(name: string, team: Team) { team.id = name; this.teams.set(name, team); }
+ *     @Ask() async spend(id: string) { (await this.db.account(id)).credits--; }
+ *
+ * Accepted, because the argument has become the service's own when its call ended:
+ *
+ *     @Ask() goal(name: string) { this.teams.get(name)!.goals++; }
+ */
+import { ts } from "ts-morph";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
+import { isAccess } from "../desugar/nodes.ts";
+import { isReference } from "../syntax/references.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { nodesIn } from "../syntax/walk.ts";
+import { isListType, isScalar, valueTypesOf } from "../types/typeKinds.ts";
+import { CurrentArgument } from "./currentArgument.ts";
+import type { ServiceFacts, ServiceParameters } from "./facts.ts";
+import { editOf } from "./handleCalls.ts";
+import { ARGUMENT, isReceived, REPLY, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import type { FunctionCode } from "./serviceClass.ts";
+
+/** Only the author knows whether the sender relies on the change. */
+const COPY = { title: "Change a copy, if the sender need not see the change", addsAssumption: true } as const;
+
+export function findReceivedWrites(facts: ServiceFacts, { ofMethods }: ServiceParameters): readonly Diagnostic[] {
+  const { open, methods } = facts.service;
+  const writes = facts.effects("write", "call", "pure");
+  const changed = new Set(writes.flatMap(({ objects }) => [...objects].filter(isReceived)));
+  const found = [...changed].flatMap((object) => {
+    const own = writes.filter(({ objects }) => objects.has(object));
+    const report = (
+      write: SideEffect | undefined,
+      message: string,
+      help: string,
+      fixes: readonly Fix[],
+    ): readonly Diagnostic[] =>
+      write === undefined
+        ? []
+        : [
+            createDiagnostic("RVN198", message, spanOf(write.node, open.root), {
+              related: [{ span: spanOf(object.node, open.root), message: "it is received here" }],
+              help,
+              fixes,
+            }),
+          ];
+    if (object.name === REPLY)
+      return report(
+        own[0],
+        "this changes the reply of a handle or a port, which is a copy",
+        "let a method of the handle make the change. If the application need not see it, change a copy, as in `structuredClone(await db.load(id))`.",
+        cloneReply(facts, object.node),
+      );
+    return [...methods].flatMap(([method, code]) =>
+      (ofMethods.get(method) ?? [])
+        .filter(({ node }) => object.name === ARGUMENT && node === object.node)
+        .flatMap(({ node, described: { name } }) => {
+          const current = new CurrentArgument(facts, code, object);
+          return report(
+            own.find((write) => current.mayBeChangedBy(write)),
+            `\`${method}\` changes its argument \`${name}\`, which is a copy`,
+            "return the new data instead. If the caller need not see the change, make it in a copy, as in `{ ...team, id }`, `list.toSorted()` or `structuredClone(team)`, and read the key from the parameter itself.",
+            cloneArgument(facts, code, node, own),
+          );
+        }),
+    );
+  });
+  return [...new Map(found.map((diagnostic) => [JSON.stringify(diagnostic.span), diagnostic])).values()];
+}
+
+/** `structuredClone` drops the class of an instance, and that of a Buffer. */
+function survivesClone(root: ts.Type, checker: ts.TypeChecker): boolean {
+  const types = new Set([root]);
+  for (const type of types) {
+    const { name = "", flags = 0 } = type.getSymbol() ?? {};
+    if (name === "Buffer" || flags & ts.SymbolFlags.Class || types.size > 1000) return false;
+    const isCollection = isListType(type, checker) || /^(?:Readonly)?(?:Map|Set)$/.test(name);
+    let parts: readonly ts.Type[] = [];
+    if (type.isUnion()) parts = type.types;
+    else if (isCollection) parts = checker.getTypeArguments(type as ts.TypeReference);
+    else if (!isScalar(type) && type.getCallSignatures().length === 0) parts = valueTypesOf(type, checker);
+    for (const part of parts) types.add(part);
+  }
+  return true;
+}
+
+function cloneReply(facts: ServiceFacts, { parent: reply }: ts.Node): readonly Fix[] {
+  const { checker } = facts.service.open;
+  if (!ts.isAwaitExpression(reply) || !survivesClone(checker.getTypeAtLocation(reply), checker)) return [];
+  const insert = (at: number, text: string): Fix["edits"][number] => editOf(facts, reply, at, at, text);
+  return [{ ...COPY, edits: [insert(reply.getStart(), "structuredClone("), insert(reply.end, ")")] }];
+}
+
+/** The properties that no code changes are still read from the parameter, because one of them may be the key. */
+function cloneArgument(
+  facts: ServiceFacts,
+  { body }: FunctionCode,
+  parameter: ts.ParameterDeclaration,
+  writes: readonly SideEffect[],
+): readonly Fix[] {
+  const { checker } = facts.service.open;
+  const first = ts.isBlock(body) ? body.statements[0] : undefined;
+  const isClonable = survivesClone(checker.getTypeAtLocation(parameter), checker);
+  if (first === undefined || !ts.isIdentifier(parameter.name) || !isClonable) return [];
+  const [name, file] = [parameter.name.text, body.getSourceFile()];
+  let copy = `${name}Copy`;
+  while (file.text.includes(copy)) copy += "_";
+  const isConstantPart = ({ parent }: ts.Node): boolean => {
+    if (!ts.isPropertyAccessExpression(parent) || /^(?:length|size)$/.test(parent.name.text)) return false;
+    if (writes.some((write) => (write.name ?? parent.name.text) === parent.name.text)) return false;
+    return isScalar(checker.getTypeAtLocation(parent)) || (isAccess(parent.parent) && isConstantPart(parent));
+  };
+  const renamed = nodesIn(body)
+    .filter(ts.isIdentifier)
+    .filter((use) => isReference(use) && facts.pointsTo.variables.meaningOf(use) === parameter && !isConstantPart(use))
+    .map((use) =>
+      editOf(
+        facts,
+        use,
+        use.getStart(),
+        use.end,
+        ts.isShorthandPropertyAssignment(use.parent) ? `${name}: ${copy}` : copy,
+      ),
+    );
+  const gap = /\s*$/.exec(file.text.slice(first.pos, first.getStart()))?.[0] ?? "";
+  const declaration = editOf(facts, body, first.pos, first.pos, `${gap}const ${copy} = structuredClone(${name});`);
+  return [{ ...COPY, edits: [declaration, ...renamed] }];
+}

@@ -49,6 +49,8 @@ export interface Ambient {
   mutesSinks?: boolean | undefined;
   /** The sinks that have been created, each with the module that has called `sink`. */
   sinks?: { readonly module: string | undefined; readonly sink: WeakRef<object> }[];
+  /** The result of `sink` for each object. */
+  sinkByTarget?: WeakMap<object, object>;
   /** For each object that a host has constructed, the function that runs its stages. */
   stageRunners?: WeakMap<object, StageRunner>;
   /** Present while a profile is taken. Returns a function to call when the stage has ended. */

@@ -391,6 +391,27 @@ const entries = {
     label: "a service cannot do this",
     help: "write `@Role()` in place of `@Service()`, and give the protocol a plan and a `run.ts`.",
   },
+  RVN197: {
+    name: "unawaited-handle",
+    severity: "error",
+    obscures: "itself",
+    label: "this runs later, on the application's thread",
+    help: "await the call, or call it through `sink` if its failure may be discarded.",
+  },
+  RVN198: {
+    name: "changed-copy",
+    severity: "error",
+    obscures: "itself",
+    label: "the sender would not see this",
+    help: "return the new data, or change a copy.",
+  },
+  RVN199: {
+    name: "error-event",
+    severity: "error",
+    obscures: "itself",
+    label: "if this name is `error`, the plain class throws here when nothing listens",
+    help: "throw the error, or give the event another name, such as `failed`. Pass a computed name as an argument of one fixed event.",
+  },
   RVN201: {
     name: "shared-state",
     severity: "error",

@@ -1,5 +1,6 @@
 /** Starts a service that does not run plain: as a system with one node, whose only client is the application. */
 import { callRecorder } from "../../decorators/callRecorder.ts";
+import type { NamedSchema, ProtocolSchema } from "../../decorators/schema.ts";
 import type { BuiltServices } from "../embedded/attachBuild.ts";
 import { partsOfArguments } from "../state/constants/argumentParts.ts";
 import { findUseOfApplication, parametersOf, withApplicationPort } from "../system/applicationPort.ts";
@@ -48,10 +49,21 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
 /** Only a service that uses an object of the application gets its port, and so pays for the contexts of its calls. */
 function rewriteOf({ role, name }: ServiceStart, built: BuiltServices): RewrittenSystem {
   const described = selectHosted(asRewrite(built), name);
-  const { schema, roles = [role], sinks = [] } = described;
+  const { roles = [role], sinks = [] } = described;
+  const schema = described.schema && withSinksAsHandles(described.schema, name);
   const own = schema?.roles[name];
   const callsBack = sinks.length > 0 || findUseOfApplication(own) !== undefined;
   // This thread has no loader, so it compares only the constants that are exported.
   const constants = described.constants?.filter(({ beside }) => beside === undefined);
   return { ...described, roles, constants, ...(schema && callsBack && { schema: withApplicationPort(schema, name) }) };
+}
+
+/** A cluster's servers construct such an argument themselves, so the build has not made it a handle. */
+function withSinksAsHandles(schema: ProtocolSchema, name: string): ProtocolSchema {
+  const role = schema.roles[name];
+  if (role === undefined) return schema;
+  const parameters = role.parameters.map(({ sink, ...parameter }): NamedSchema =>
+    sink === undefined ? parameter : { ...parameter, schema: { kind: "number" }, handle: sink },
+  );
+  return { ...schema, roles: { ...schema.roles, [name]: { ...role, parameters } } };
 }

@@ -10,6 +10,8 @@ import { DRAIN_MILLISECONDS } from "../system/lifetime.ts";
 import { findEmptyContext } from "../wire/asyncContext.ts";
 import type { Log } from "../wire/log.ts";
 import { noteActivity } from "./activity.ts";
+import { Backlogs } from "./backlogs.ts";
+import { forwardOutput } from "./consoleOutput.ts";
 import { cacheStacks } from "./stackCache.ts";
 import type { Answers, CommonData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
@@ -28,13 +30,8 @@ export class WorkerControl<System extends CommonData> {
     takeThread("worker");
     cacheStacks();
     for (const bytes of this.setup.system.buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
-    // Node's own way is asynchronous, so `process.exit` after an awaited call would lose that call's lines.
-    for (const stream of ["stdout", "stderr"] as const) {
-      process[stream]._writev = (chunks, done) => {
-        for (const { chunk } of chunks) this.#report({ kind: "output", stream, chunk: chunk as string | Uint8Array });
-        done();
-      };
-    }
+    const { ports, backlogs, thread } = this.setup;
+    forwardOutput(new Backlogs(ports.length, backlogs).consoleOf(thread), (output) => this.#report(output));
   }
 
   /** Answers `inspect`, and waits for `open`. */

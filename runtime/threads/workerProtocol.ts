@@ -4,6 +4,7 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { LogReports } from "../parts/durable/durability/inspectData.ts";
 import type { StartingValue } from "../state/constants/digests.ts";
 import type { Members } from "../system/layOut.ts";
+import type { ConsoleOutput } from "./consoleOutput.ts";
 
 /** The data that each worker gets of a system, or of a plain service. */
 export interface CommonData {
@@ -76,7 +77,7 @@ export interface Answers {
 export type WorkerCommand = keyof Answers;
 
 export type WorkerReport =
-  | { readonly kind: "output"; readonly stream: "stdout" | "stderr"; readonly chunk: string | Uint8Array }
+  | ConsoleOutput
   | { readonly kind: "log"; readonly line: string; readonly level: "info" | undefined }
   | { readonly kind: "method"; readonly method: string }
   | { readonly kind: "done"; readonly answer: Answers[WorkerCommand] };

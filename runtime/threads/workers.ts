@@ -6,6 +6,8 @@ import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
 import { exportConditions } from "../host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
+import { Backlogs } from "./backlogs.ts";
+import { printOutput } from "./consoleOutput.ts";
 import { environmentOfThread } from "./environment.ts";
 import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
@@ -64,8 +66,9 @@ export class Workers {
       const setup: WorkerSetup = { ...shared, thread, ports, reports: port2, activity: activity.memory };
       const worker = startWorker(program, setup, sharesEnvironment);
       const waiting: Done[] = [];
+      const printed = new Backlogs(count + 1, shared.backlogs).consoleOf(thread);
       const onReport = (report: WorkerReport): void => {
-        if (report.kind === "output") process[report.stream].write(report.chunk);
+        if (report.kind === "output") printOutput(printed, report);
         if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
         if (report.kind === "method") activity.learn(report.method);
         if (report.kind === "done") waiting.shift()?.(report.answer);

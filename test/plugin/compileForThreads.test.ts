@@ -16,14 +16,14 @@ const counter = (name: string, { options = "", field = "", step = "1", members =
   }`;
 
 const WITH_HANDLE = {
-  members: "@Ask() tell(page: string, to: (n: number) => void): void { to(this.counts.get(page) ?? 0); }",
+  members: "@Ask() tell(page: string, to: (n: number) => void): void { sink(to)(this.counts.get(page) ?? 0); }",
 };
 const WITHOUT_KEY = { step: "++this.total", members: "private total = 0;" };
 
 const EVERY = { members: "@Every(1000) reset(): void { this.counts.clear(); }" };
 
 function openClasses(...classes: readonly string[]): OpenProject {
-  const imports = 'import { After, Ask, Durable, Every, On, Service, timers } from "riven";';
+  const imports = 'import { After, Ask, Durable, Every, On, Service, sink, timers } from "riven";';
   return openInMemory({ "services.ts": imports + classes.join("") });
 }
 

@@ -14,13 +14,14 @@ import { describeConstructor, findChangedSettings } from "./constructorInputs.ts
 import { findCopiedState, everyCopyAsState } from "./copiedState.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
+import { checkEvents } from "./events.ts";
 import { ServiceFacts, type ServiceParameters } from "./facts.ts";
-import { findAwaitedVoidCalls, findUnreachableCatches } from "./handleCalls.ts";
+import { checkHandleCalls } from "./handleCalls.ts";
 import { describeHiddenWrite } from "./hiddenState.ts";
 import { MethodRoutes } from "./keys/routes.ts";
-import { findOutParameters } from "./outParameters.ts";
 import { checkEffects, checkPromise, foreignUses, readsEnvironment } from "./outsideWorld.ts";
 import { findImpureCalls } from "./pureCalls.ts";
+import { findReceivedWrites } from "./receivedWrites.ts";
 import { Refusals } from "./refusals.ts";
 import { findSentExports } from "./sentExports.ts";
 import {
@@ -55,30 +56,31 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       ? refuseUnhosted(service, tooLarge)
       : { kind: "ineligible", reason: hostedBecause, state: everyCopyAsState(service, parameters), errors: [] };
   const state = findCopiedState(facts, parameters);
-  const catches = findErrors(facts, parameters);
+  const atBoundary = findErrors(facts, parameters);
   const sent = findSentExports(facts, signatures);
-  if (hostedBecause !== undefined) {
-    const errors = [...findOutParameters(facts, parameters), ...catches, ...findAwaitedVoidCalls(facts)];
-    return { kind: "ineligible", reason: hostedBecause, state, sent: sent.listed, errors: [...errors, ...sent.errors] };
-  }
+  if (hostedBecause !== undefined)
+    return {
+      kind: "ineligible",
+      reason: hostedBecause,
+      state,
+      sent: sent.listed,
+      errors: [...atBoundary, ...sent.errors],
+    };
 
   const topLevels = new TopLevels(facts, signatures, refusals);
   if (facts !== ofProject && !service.options.has("isolated")) {
     checkPromise(facts, foreignUses(facts, topLevels), refusals);
     const { diagnostics } = refusals;
     return diagnostics.length > 0
-      ? { kind: "refused", diagnostics, errors: catches }
+      ? { kind: "refused", diagnostics, errors: atBoundary }
       : refuseUnhosted(service, tooLarge);
   }
   const writes = findApplicationWrites(facts, topLevels);
-  const errors = [
-    ...findOutParameters(facts, parameters),
-    ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic),
-  ];
+  const errors = [...atBoundary, ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic)];
   const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({
     kind: "refused",
     diagnostics,
-    errors: [...errors, ...catches],
+    errors,
   });
   const foreign = foreignUses(facts, topLevels);
   const ports = portsOf(facts);
@@ -155,7 +157,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     inputs: service.imported.map(({ fileName }) => fileName).sort(),
     searched: listSearched(facts, topLevels),
     promised,
-    errors: [...errors, ...catches],
+    errors,
   };
 }
 
@@ -168,7 +170,13 @@ function refuseUnhosted({ open, role }: ServiceClass, features: readonly HostedF
 
 /** Finds the faults that a hosted service has too. */
 function findErrors(facts: ServiceFacts, parameters: ServiceParameters): readonly Diagnostic[] {
-  return [...findUnreachableCatches(facts), ...findImpureCalls(facts), ...findChangedSettings(facts, parameters)];
+  return [
+    ...checkHandleCalls(facts),
+    ...checkEvents(facts),
+    ...findReceivedWrites(facts, parameters),
+    ...findImpureCalls(facts),
+    ...findChangedSettings(facts, parameters),
+  ];
 }
 
 function readParameters(

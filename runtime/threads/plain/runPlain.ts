@@ -160,7 +160,7 @@ function actionsOf({ control, queue, native, end, callbacks, runner }: Thread): 
     settle: () => undefined,
     stop() {
       const dropsWork = hasUnfinishedWork();
-      end.flush();
+      end.close();
       queue.close();
       return dropsWork;
     },

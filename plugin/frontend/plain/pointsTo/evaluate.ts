@@ -33,7 +33,7 @@ import { copyProperties, promiseOf } from "./library.ts";
 import { callBuiltin, callMethod, readMethod } from "./methods.ts";
 import { DECORATED, GETTER, IMPLICIT, isThisName, Operations, SETTER, SYMBOLS } from "./operations.ts";
 import { allocatePattern, readPosition, setPosition } from "./patterns.ts";
-import { Variables } from "./variables.ts";
+import { ownerOf, Variables } from "./variables.ts";
 
 const Kind = ts.SyntaxKind;
 const IMPLICIT_METHODS = new Set(["toString", "valueOf", "toJSON", "then", "return", SYMBOLS]);
@@ -357,9 +357,20 @@ export class PointsTo {
     const callees = this.evaluate(callee);
     // The object in a sink is not part of the service, and must only leave its state alone.
     const wrapped = callees.some(({ name }) => name === "riven:.sink") ? operands[0] : undefined;
-    if (wrapped !== undefined) heap.invoke(wrapped, heap.frame, { node, self: [], operands: [] }, "outside");
+    if (wrapped !== undefined && !this.#yieldsHandles(wrapped))
+      heap.invoke(wrapped, heap.frame, { node, self: [], operands: [] }, "outside");
     const call = this.#operands(node, wrapped === undefined ? operands : []);
     return ts.isNewExpression(node) ? heap.construct(callees, call) : heap.call(callees, call);
+  }
+
+  /** In `sink(this.sockets.get(id))`, the operand is ordinary code of the call, and the sink's object is in the application. */
+  #yieldsHandles(operand: ts.Node): boolean {
+    let root = operand;
+    while (isAccess(root) || isWrapper(root) || ts.isCallExpression(root)) root = root.expression;
+    const meaning = ts.isIdentifier(root) ? this.variables.meaningOf(root) : undefined;
+    const isLocal = typeof meaning === "object" ? !ts.isSourceFile(ownerOf(meaning)) : root.kind === Kind.ThisKeyword;
+    if (!isLocal || this.heap.frame.phase !== "call") return false;
+    return this.evaluate(operand).every(({ kind }) => kind === "handle" || kind === "sink");
   }
 
   #binary(node: ts.BinaryExpression): Values {

@@ -113,7 +113,7 @@ export const KEYS: Cases = {
     members: `${COUNTS} @Ask() hit(id = "all"): void { this.counts.set(id, 1); }`,
   },
   "a path that is changed through an alias": {
-    expected: "RVN305",
+    expected: "RVN305, error RVN198",
     module: 'function reset(one: { id: string }): void { one.id = "x"; }',
     members: `${COUNTS} @Ask() hit(m: { id: string }): void { reset(m); this.counts.set(m.id, 1); }`,
   },
@@ -380,19 +380,6 @@ export const FIELDS: Cases = {
     members:
       "@Ask() greet(socket: { open: boolean; send(text: string): void }): void { if (socket.open) socket.send(''); }",
   },
-  "an argument that is filled and counted": {
-    expected: "(any), error RVN196",
-    members: "@Ask() check(errors: string[]): boolean { errors.push('missing'); return errors.length === 0; }",
-  },
-  "an argument that is only filled": {
-    expected: "(any), error RVN196",
-    module: "function add(to: string[]): void { to.push('x'); }",
-    members: "@Ask() fill(out: string[]): void { add(out); }",
-  },
-  "an argument as scratch space": {
-    expected: "(any)",
-    members: "@Ask() least(list: number[]): number { list.sort(); return list[0]; }",
-  },
   "a durable field": { expected: "ineligible", members: `@Durable() ${SET}` },
   "`borrows`": { expected: "ineligible", options: '{ borrows: ["put"] }', members: SET },
   "a class that stays whole": {
@@ -464,146 +451,6 @@ export const COPIES: Cases = {
     module: "const same = <T>(a: T, b: T): boolean => a === b;",
     members: receiving(`const { id } = user; const bytes = Buffer.from(id);
       return [same(id, others[0].id), others[0] === undefined, new Set(user.tags).has(id), bytes.includes(bytes), new Set([peer]).has(peer)];`),
-  },
-  "an argument that is changed by what it holds": {
-    expected: "id, user.id, error RVN196",
-    members: receiving(
-      "if (user.score > 9) user.score -= this.counts.get(user.id) ?? 0; this.counts.delete(user.id); return user.id;",
-    ),
-  },
-  "elements that are changed in a loop": {
-    expected: "id, (any), error RVN196",
-    members: receiving("for (const other of others) if (other.score > 9) other.score /= 2;"),
-  },
-  "a change that is stored": {
-    expected: "id, user.id",
-    members: receiving("user.score++; const { score } = user; this.counts.set(user.id, score);"),
-  },
-  "a change that is sent": {
-    expected: "id, (any)",
-    members: receiving("user.tags.sort(); peer.send(user.tags.join());"),
-  },
-  "changed elements that are returned in another array": {
-    expected: "id, (any)",
-    members: receiving("for (const other of others) other.score = 0; return others.filter(({ id }) => id);"),
-  },
-  "a changed argument that is returned": { expected: "id, (any)", members: receiving("user.score = 0; return user;") },
-  "a `catch` for a handle": {
-    expected: "id, user.id, error RVN196",
-    members: receiving("try { peer.send(user.id); } catch { this.counts.delete(user.id); }"),
-  },
-  "a `catch` that only logs, between a handle and another": {
-    expected: "id, user.id",
-    members: receiving(`const send = () => { try { peer.send(user.id); } catch (error) { console.error(error); } };
-      try { send(); } catch { this.counts.delete(user.id); }`),
-  },
-  "a `catch` that only throws, around a handle": {
-    expected: "id, (any), error RVN196",
-    members: receiving("try { peer.send(user.id); } catch (cause) { throw new Error('Lost.', { cause }); }"),
-  },
-  "a `catch` for a listener": {
-    expected: "id, error RVN196",
-    base: "EventEmitter",
-    members: `${storing("1", "try { this.fail(); } catch { return; }")} private fail(): void { this.emit("error", new Error("Full.")); }`,
-  },
-  "a `catch` for a handle whose argument is computed": {
-    expected: "id, user.id, error RVN196",
-    members: receiving("try { peer.send(JSON.stringify(user)); } catch { this.counts.delete(user.id); }"),
-  },
-  "a wide `catch` that makes a result": {
-    expected: "id, (any), error RVN196",
-    members: receiving("try { const text = JSON.parse(user.id); peer.send(text); } catch { return 1; }"),
-  },
-  "a wide `catch` that sets a flag": {
-    expected: "id, (any), error RVN196",
-    members: receiving(
-      "let ok = true; try { JSON.parse(user.id); user.tags.forEach((tag) => peer.send(tag)); } catch { ok = false; } return ok;",
-    ),
-  },
-  "a wide `catch` that collects": {
-    expected: "id, (any), error RVN196",
-    members: receiving(
-      "const bad: string[] = []; try { JSON.parse(user.id); peer.send(''); } catch { bad.push(user.id); } return bad;",
-    ),
-  },
-  "a logger as the `catch` of a promise": {
-    expected: "id, (any)",
-    members: receiving("peer.find().then(({ id }) => peer.send(id)).catch(console.error);"),
-  },
-  "the `catch` of a promise": {
-    expected: "id, user.id, error RVN196",
-    members: receiving(
-      "void peer.find().then(({ id }) => { peer.send(id); }).catch(() => this.counts.delete(user.id));",
-    ),
-  },
-  "a wide `catch` that logs and throws": {
-    expected: "id, (any)",
-    members: receiving(`try { const text = JSON.parse(user.id); peer.send(text); }
-      catch (cause) { console.error(cause); if (cause instanceof SyntaxError) throw new Error("No JSON.", { cause }); }
-      try { peer.send(''); } finally { user.id; }`),
-  },
-  "a `catch` beside calls that it never saw, or still sees": {
-    expected: "id, id",
-    members: `${SET} private async later(send: () => void) { send(); }
-      @Ask() async run(id: string, send: () => void, load: () => Promise<void>) {
-        try { await load(); await send(); setTimeout(() => send()); setTimeout(send); void this.later(send); }
-        catch { this.counts.delete(id); }
-        send();
-      }`,
-  },
-  "a `catch` in a durable service": {
-    expected: "ineligible, error RVN196",
-    members: `@Durable() ${COUNTS}
-      @Ask() run(id: string, send: (text: string) => void) { try { JSON.parse(id); send(id); } catch { this.counts.delete(id); } }`,
-  },
-  "void calls that a durable service waits for": {
-    expected: "ineligible, error RVN196, error RVN196",
-    members: `@Durable() ${COUNTS} @Ask() async run(work: () => void) { await work(); } @Ask() end(work: () => void) { return work(); }`,
-  },
-  "void calls that a durable service only makes": {
-    expected: "ineligible",
-    members: `@Durable() ${COUNTS}
-      @Ask() async run(work: () => void, load: () => Promise<void>) { await load(); [1].forEach(() => work()); return load(); }`,
-  },
-  "a change that is only logged": {
-    expected: "id, (any), error RVN196",
-    members: receiving("user.score++; console.log(user); return user.id;"),
-  },
-  "a change that is only tested": {
-    expected: "id, (any), error RVN196",
-    members: receiving("user.score++; if (user.score > 9) return false; return user !== undefined;"),
-  },
-  "a change beside the part that is stored": {
-    expected: "id, error RVN196",
-    members: `${LISTS} @Ask() put(id: string, user: { seen: number; tags: string[] }) { this.lists.set(id, user.tags); user.seen++; }`,
-  },
-  "a change beside another that is returned": {
-    expected: "id, (any), error RVN196",
-    members: receiving("user.tags.push('a'); return ++user.score;"),
-  },
-  "a change of an optional argument": {
-    expected: "id, id, error RVN196",
-    members: `${SET} @Ask() check(id: string, given?: string[]) { const found = given ?? []; found.push(id); return this.counts.has(id); }`,
-  },
-  "an argument that is stored, and then changed": {
-    expected: "id, id",
-    members: `private users = new Map<string, { seen: number }>();
-      @Ask() put(id: string, user: { seen: number }) { const entry = user; this.users.set(id, entry); entry.seen = 0; }
-      @Ask() see(id: string, user: { seen: number }) { let entry = this.users.get(id); if (!entry) this.users.set(id, (entry = user)); entry.seen++; }`,
-  },
-  "a default that the method tests": {
-    expected: "id, id",
-    members: `${SET} @Ask() hit(id: string, options: { most?: number }) { options.most ??= 2; if (this.counts.get(id)! > options.most) return false; return true; }`,
-  },
-  "a default that comes from the state": {
-    expected: "id, id, error RVN196",
-    members: `${SET} @Ask() hit(id: string, out: { n?: number }) { out.n ??= this.counts.get(id) ?? 0; if (out.n > 2) return false; return true; }`,
-  },
-  "an argument that serves as scratch space": {
-    expected: "id, (any)",
-    module: "function order<T>(list: T[]): void { list.sort(); }",
-    members: receiving(`order(others); const ids: string[] = []; for (const { id } of others) ids.push(id);
-      let text = ""; while (user.tags.length > 0) text += user.tags.pop(); return [ids, text];`),
   },
   "a search for an element that the same list has yielded": {
     expected: "id",

@@ -328,7 +328,7 @@ describe("the description of a service", () => {
       results: [["list", [[null, true]]]],
       events: [["turned", [["1", true]]]],
     });
-    expect(summarise(verdict)).toBe("ineligible, error RVN196");
+    expect(summarise(verdict)).toBe("ineligible, error RVN198");
   });
 
   it("keeps the class of a mutable instance in an event, whatever its type says", () => {

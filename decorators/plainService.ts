@@ -106,8 +106,18 @@ export type PlainRoute =
    * thread runs it once for each of its entries, and the results are joined in the order of insertion.
    */
   | { readonly kind: "concatenate"; readonly field: string }
-  /** It is synchronous, treats each entry by itself, and returns nothing. Each thread runs it on its own entries. */
-  | { readonly kind: "each" };
+  | SweepRoute;
+
+/** The method is synchronous, and treats each entry by itself. Each thread runs it on its own entries. */
+export interface SweepRoute {
+  readonly kind: "each";
+  /** How the threads' results combine, if there are any: they are added, joined in the order of the rounds, or all equal. */
+  readonly result?: "sum" | "list" | "same";
+  /** The application can see the order of its rounds, in events, in the calls of handles, or in its result. */
+  readonly isOrdered?: true;
+  /** It loops over the list at this path in the arguments. Each thread takes the elements whose keys it owns. */
+  readonly split?: OwnedKey & { readonly list: readonly string[] };
+}
 
 /** How much of a field a method reads. With `entries`, the values are plain data or instances of immutable classes. */
 export type Gathered = "size" | "keys" | "entries";

@@ -59,6 +59,7 @@ function describeWhole(name: string, predictors: Role["computedAhead"] = []): st
 }
 
 function namesItsKeys(route: PlainRoute): boolean {
+  if (route.kind === "each") return route.split !== undefined;
   return route.kind === "gather" && Object.keys(route.fields).length === Object.keys(route.only ?? {}).length;
 }
 

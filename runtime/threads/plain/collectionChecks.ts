@@ -6,10 +6,13 @@ export type Collection = Map<unknown, unknown> | Set<unknown>;
 
 export interface Interceptor {
   readonly substitute: Collection | undefined;
+  /** Returns the collection that a listing sees in place of this one, if any. */
+  listed(): Collection | undefined;
   check(key: unknown): void;
   noteStored(key: unknown): void;
   noteDeleted(key: unknown): void;
-  noteCleared(): void;
+  /** Returns false if the entries must stay. */
+  beginClear(): boolean;
 }
 
 type Method = (this: Collection, first?: unknown, second?: unknown) => unknown;
@@ -47,14 +50,13 @@ function createLayer(base: Collection, interceptorOf: (self: Collection) => Inte
   const layer = Object.create(base) as object;
   const define = (name: PropertyKey, value: Method): void =>
     void Object.defineProperty(layer, name, { value, writable: true });
-  const readOf = (self: Collection): Collection => interceptorOf(self)?.substitute ?? self;
   for (const name of KEYED_METHODS.filter((known) => known in base)) {
     const original = Reflect.get(base, name) as Method;
     const stores = name !== "get" && name !== "has";
     define(name, function (key, entry) {
       const interceptor = interceptorOf(this);
       if (interceptor === undefined || interceptor.substitute !== undefined)
-        return original.call(readOf(this), key, entry);
+        return original.call(interceptor?.substitute ?? this, key, entry);
       interceptor.check(key);
       const result = original.call(this, key, entry);
       if (name === "delete") interceptor.noteDeleted(key);
@@ -65,12 +67,11 @@ function createLayer(base: Collection, interceptorOf: (self: Collection) => Inte
   for (const name of LISTING_METHODS) {
     const original = Reflect.get(base, name) as Method;
     define(name, function (visit, self) {
-      return original.call(readOf(this), visit, self);
+      return original.call(interceptorOf(this)?.listed() ?? this, visit, self);
     });
   }
   define("clear", function () {
-    interceptorOf(this)?.noteCleared();
-    base.clear.call(this);
+    if (interceptorOf(this)?.beginClear() !== false) base.clear.call(this);
   });
   return layer;
 }

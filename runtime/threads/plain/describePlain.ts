@@ -54,6 +54,8 @@ export interface PlainDescription {
   readonly keyInputs: KeyInputs;
   /** The fields whose order of insertion a method can see. */
   readonly orderedFields: readonly string[];
+  /** True if the application must merge the events of a sweep. */
+  readonly ordersEvents: boolean;
   /** True if the service uses an object of the application. Only then does a call pay for its async context. */
   readonly callsBack: boolean;
   readonly paths: readonly KnownPath[];
@@ -91,6 +93,8 @@ export function describePlain(service: PlainService): PlainDescription {
   }));
   const handles = handlesOf(roleSchema);
   const called = new Set(["emit", ...handles.flatMap(({ handle }) => Object.keys(handle))]);
+  const callsBack =
+    role.prototype instanceof EventEmitter || [...handles, ...service.sinks, ...service.ports].length > 0;
   return {
     service,
     role,
@@ -103,17 +107,20 @@ export function describePlain(service: PlainService): PlainDescription {
     rules,
     methods,
     keyInputs: new KeyInputs(service, packing),
-    orderedFields: methods.flatMap(orderedBy),
-    callsBack: role.prototype instanceof EventEmitter || [...handles, ...service.sinks, ...service.ports].length > 0,
+    orderedFields: methods.flatMap((method) => orderedBy(method, service)),
+    ordersEvents: callsBack && methods.some(({ route }) => route.kind === "each" && route.isOrdered === true),
+    callsBack,
     paths: [...called].map((last, index) => ({ path: last === "" ? [] : [last], index, codec: new MessageCodec([]) })),
     uses: new MessageCodec([]),
     answer: formatOf("a call", true),
   };
 }
 
-function orderedBy({ route }: PlainMethod): readonly string[] {
+function orderedBy({ route }: PlainMethod, { keyed }: PlainService): readonly string[] {
+  if (route.kind === "each") return route.isOrdered === true && route.split === undefined ? keyed : [];
   if (route.kind !== "gather") return route.kind === "concatenate" ? [route.field] : [];
-  return Object.keys(route.fields).filter((field) => route.fields[field] !== "size");
+  const isNamed = (field: string): boolean => route.only !== undefined && Object.hasOwn(route.only, field);
+  return Object.keys(route.fields).filter((field) => route.fields[field] !== "size" && !isNamed(field));
 }
 
 function roleSchemaOf({ methods, parameters }: PlainService): RoleSchema {

@@ -16,10 +16,11 @@ import { OutcomeUnknown } from "../../system/replies.ts";
 import { partitionOf } from "../../wire/routing/partitionOf.ts";
 import type { DescribedMethod, PlainDescription } from "./describePlain.ts";
 import type { Entry } from "./entries.ts";
-import { listKeys, segmentOf } from "./keyOwners.ts";
+import { listKeys, ownerText, segmentOf } from "./keyOwners.ts";
 import { OwnedField, type KeyRules } from "./ownedField.ts";
 import { drawOnly } from "./ownedIds.ts";
 import { SpanningCalls, type CallPart, type SpanningRoute } from "./spanningCalls.ts";
+import type { SweepCall } from "./sweepRuns.ts";
 
 export interface InstanceOptions {
   readonly description: PlainDescription;
@@ -28,6 +29,7 @@ export interface InstanceOptions {
   readonly partitions: number;
   readonly callbacks: Callbacks;
   readonly sendPart: (part: CallPart) => void;
+  readonly markRound: SweepCall["mark"];
   /** Ends the service. */
   readonly crash: (error: Error) => void;
 }
@@ -101,6 +103,10 @@ export class PlainInstance implements KeyRules {
     return this.#running?.number ?? process.uptime();
   }
 
+  rank(): number {
+    return this.spanning.sweeps.rank;
+  }
+
   #methodOf({ name, names, parameters, codec, route, spansKeys }: DescribedMethod): (entry: Entry) => unknown {
     const { object } = this;
     const method = Reflect.get(object, name) as Method;
@@ -108,10 +114,16 @@ export class PlainInstance implements KeyRules {
       return (entry) => {
         const values = this.argumentsOf(entry);
         const named = Object.fromEntries(names.map((parameter, index) => [parameter, values[index]]));
+        const context = { values: named, inputs: this.#options.description.keyInputs };
+        const split = route.kind === "each" ? route.split : undefined;
         return this.spanning.run(route as SpanningRoute, {
           id: entry.call,
+          values: named,
           method: () => method.apply(object, values as unknown[]),
-          keysOf: (term) => listKeys(term, { values: named, inputs: this.#options.description.keyInputs }),
+          keysOf: (term) => listKeys(term, context),
+          ownsElement: (chosen) => split !== undefined && this.#owns(ownerText(split, { ...context, chosen })),
+          mark:
+            route.kind === "each" && this.#options.description.ordersEvents ? this.#options.markRound : () => undefined,
         });
       };
     if (parameters.some(({ handle }) => handle !== undefined))

@@ -11,6 +11,8 @@ export interface KeyRules {
   requireOwn(field: string, key: unknown): void;
   /** Returns the time of the running code, on a clock that all threads share. */
   now(): number;
+  /** Orders the insertions that one call makes on several threads. */
+  rank(): number;
 }
 
 type Container = Collection | { [key: string]: unknown };
@@ -19,12 +21,16 @@ type Container = Collection | { [key: string]: unknown };
 export interface Entries {
   readonly keys: readonly unknown[];
   readonly times: readonly number[];
+  /** Empty if all are 0. */
+  readonly ranks: readonly number[];
   readonly values: readonly unknown[];
 }
 
 export class OwnedField implements Interceptor {
   /** The container that code reads in place of an instance of a subclass, whose own fields must stay. */
   substitute: Collection | undefined;
+  /** Gives the keys that a listing sees during a sweep. For `clear`, undefined means that it does nothing. */
+  select: ((operation: "list" | "clear") => readonly unknown[] | undefined) | undefined;
   readonly #name: string;
   readonly #rules: KeyRules;
   readonly #write: (value: unknown) => void;
@@ -33,6 +39,7 @@ export class OwnedField implements Interceptor {
   readonly #checked: object;
   readonly #isOfSubclass: boolean;
   readonly #times: Map<unknown, number> | undefined;
+  readonly #ranks = new Map<unknown, number>();
   /** A method uses one key many times. */
   #ownKey: unknown = {};
 
@@ -63,15 +70,28 @@ export class OwnedField implements Interceptor {
   }
 
   noteStored(key: unknown): void {
-    if (this.#times?.has(key) === false) this.#times.set(key, this.#rules.now());
+    if (this.#times?.has(key) !== false) return;
+    const rank = this.#rules.rank();
+    this.#times.set(key, this.#rules.now());
+    if (rank > 0) this.#ranks.set(key, rank);
   }
 
   noteDeleted(key: unknown): void {
-    this.#times?.delete(key);
+    if (this.#times?.delete(key) === true) this.#ranks.delete(key);
   }
 
-  noteCleared(): void {
+  beginClear(): boolean {
+    if (this.select !== undefined && this.select("clear") === undefined) return false;
     this.#times?.clear();
+    this.#ranks.clear();
+    return true;
+  }
+
+  listed(): Collection | undefined {
+    const keys = this.select?.("list");
+    return keys === undefined
+      ? this.substitute
+      : (this.create(keys.map((key) => [key, this.#valueAt(key)])) as Collection);
   }
 
   /**
@@ -80,11 +100,14 @@ export class OwnedField implements Interceptor {
    * @param named Selects some keys, which need not be present.
    */
   list(extent: Exclude<Gathered, "size">, named?: readonly unknown[]): Entries {
-    const content = this.#content;
-    const all = (): readonly unknown[] => (isCollection(content) ? [...content.keys()] : Object.keys(content));
-    const keys = named?.filter((key) => this.#has(key)) ?? all();
-    const times = keys.map((key) => this.#times?.get(key) ?? 0);
-    return { keys, times, values: extent === "keys" ? [] : keys.map((key) => this.#valueAt(key)) };
+    const keys = named?.filter((key) => this.#has(key)) ?? this.#keys();
+    const values = extent === "keys" ? [] : keys.map((key) => this.#valueAt(key));
+    const isRecord = !isCollection(this.#content);
+    // A record lists its integer keys first, in their own order.
+    const timeOf = (key: unknown): number =>
+      isRecord && isIndex(key) ? Number(key) - 2 ** 32 : (this.#times?.get(key) ?? 0);
+    const ranks = this.#ranks.size === 0 ? [] : keys.map((key) => this.#ranks.get(key) ?? 0);
+    return { keys, times: keys.map(timeOf), ranks, values };
   }
 
   /** Creates an ordinary container of this field's kind. */
@@ -113,7 +136,13 @@ export class OwnedField implements Interceptor {
     this.#write(this.#checked);
   }
 
-  /** This and the next method bypass the checks, and the methods of a subclass. */
+  /** This and the next two methods bypass the checks, and the methods of a subclass. */
+  #keys(): readonly unknown[] {
+    const content = this.#content;
+    if (!isCollection(content)) return Object.keys(content);
+    return content instanceof Map ? [...Map.prototype.keys.call(content)] : [...Set.prototype.keys.call(content)];
+  }
+
   #has(key: unknown): boolean {
     const content = this.#content;
     if (!isCollection(content)) return Object.hasOwn(content, key as string);
@@ -135,9 +164,14 @@ export class OwnedField implements Interceptor {
         if (!(key in target)) check(key);
         return Reflect.get(target, key);
       },
+      ownKeys: (target) => (this.select?.("list") as string[] | undefined) ?? Reflect.ownKeys(target),
       has: (target, key) => (check(key), key in target),
       set: (target, key, value) => (check(key), this.noteStored(key), Reflect.set(target, key, value)),
       deleteProperty: (target, key) => (check(key), this.noteDeleted(key), Reflect.deleteProperty(target, key)),
     });
   }
+}
+
+function isIndex(key: unknown): boolean {
+  return String(Number(key) >>> 0) === key && key !== "4294967295";
 }

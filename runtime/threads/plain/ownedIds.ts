@@ -10,7 +10,7 @@
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
 import { nodesOfKind } from "../../../decorators/keyCode.ts";
-import { codeOfTerm } from "../../../decorators/keyTerm.ts";
+import { codeOfTerm, printTerm } from "../../../decorators/keyTerm.ts";
 import type { OwnedKey } from "../../../decorators/plainService.ts";
 import type { KeyInputs } from "./keyInputs.ts";
 import { ownerText } from "./keyOwners.ts";
@@ -19,14 +19,14 @@ const { randomUUID: drawId, randomBytes: drawBytes } = crypto;
 /** By the number of bytes, which is undefined for `randomUUID`. */
 const tests = new Map<unknown, (drawn: unknown) => boolean>();
 
-/** A key with very few values may have none on this thread. The check of its field then reports that. */
-const MOST_DRAWS = 1_000_000;
+/** A thread that finds no key of its own in so many draws has none. */
+const TRIAL_DRAWS = 1_000_000;
 
 function redraw<T>(size: number | undefined, draw: () => T): T {
   const isOwn = tests.get(size);
-  for (let count = 0; ; count++) {
+  for (;;) {
     const drawn = draw();
-    if (isOwn === undefined || isOwn(drawn) || count === MOST_DRAWS) return drawn;
+    if (isOwn === undefined || isOwn(drawn)) return drawn;
   }
 }
 
@@ -42,7 +42,10 @@ crypto.randomUUID = globalThis.crypto.randomUUID = randomUUID;
 crypto.randomBytes = randomBytes as typeof drawBytes;
 syncBuiltinESMExports();
 
-/** @param keys See `PlainService.drawnKeys`. */
+/**
+ * @param keys See `PlainService.drawnKeys`.
+ * @throws Error if the keys have so few values that this thread owns none.
+ */
 export function drawOnly(
   keys: readonly OwnedKey[] | undefined,
   inputs: KeyInputs,
@@ -50,6 +53,15 @@ export function drawOnly(
 ): void {
   if (keys === undefined) tests.set(undefined, (id) => owns(id as string));
   const sizeOf = ({ key }: OwnedKey): unknown => nodesOfKind(codeOfTerm(key), "drawn")[0]?.[2];
-  for (const [size, ofSize] of Map.groupBy(keys ?? [], sizeOf))
-    tests.set(size, (chosen) => ofSize.every((key) => owns(ownerText(key, { values: {}, inputs, chosen }))));
+  for (const [size, ofSize] of Map.groupBy(keys ?? [], sizeOf)) {
+    const isOwn = (chosen: unknown): boolean =>
+      ofSize.every((key) => owns(ownerText(key, { values: {}, inputs, chosen })));
+    for (let count = 0; !isOwn(typeof size === "number" ? drawBytes(size) : drawId()); count++)
+      if (count === TRIAL_DRAWS)
+        throw new Error(
+          `The key ${ofSize.map(({ key }) => printTerm(key)).join(" or ")} has too few values for each thread to draw ` +
+            "its own. Draw it in the application, and pass it as an argument.",
+        );
+    tests.set(size, isOwn);
+  }
 }

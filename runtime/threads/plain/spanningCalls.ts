@@ -8,7 +8,7 @@
  * together are the state after exactly those calls.
  */
 import type { KeyTerm } from "../../../decorators/keyTerm.ts";
-import type { PlainRoute } from "../../../decorators/plainService.ts";
+import type { PlainRoute, SweepRoute } from "../../../decorators/plainService.ts";
 import type { Packing, Wrapped } from "../../system/packing.ts";
 import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
@@ -16,6 +16,7 @@ import { limitedTo, type PayloadRules } from "../../wire/codec/payloadRules.ts";
 import { isObject } from "../../wire/codec/plainData.ts";
 import { MAX_FORWARD_BYTES } from "../../wire/message.ts";
 import type { Entries, OwnedField } from "./ownedField.ts";
+import { comparePositions, SweepRuns, type SweepCall, type SweepRun } from "./sweepRuns.ts";
 
 export type SpanningRoute = Extract<PlainRoute, { readonly kind: "gather" | "concatenate" | "each" }>;
 
@@ -27,12 +28,11 @@ export interface CallPart {
 }
 
 /** By field: its entries, or their number. */
-type Content = { readonly [field: string]: Entries | number };
+type FieldContent = { readonly [field: string]: Entries | number };
+type Content = FieldContent | readonly SweepRun[];
 
-export interface SpanningCall {
+export interface SpanningCall extends SweepCall {
   readonly id: number;
-  /** Runs the method with the arguments of the call. */
-  readonly method: () => unknown;
   readonly keysOf: (term: KeyTerm) => readonly unknown[];
 }
 
@@ -53,23 +53,43 @@ export interface SpanningOptions {
 }
 
 export class SpanningCalls {
+  readonly sweeps: SweepRuns;
   readonly #options: SpanningOptions;
   readonly #calls = new Map<number, Collecting>();
 
   constructor(options: SpanningOptions) {
     this.#options = options;
+    this.sweeps = new SweepRuns(options.fields);
   }
 
-  /** Returns the promise of the result on the first thread, and nothing on the others. */
-  run(route: SpanningRoute, given: SpanningCall): Promise<unknown> | undefined {
-    const { id, method } = given;
+  /** Returns the promise of the result on the first thread. The others have no result. */
+  run(route: SpanningRoute, call: SpanningCall): Promise<unknown> | undefined {
+    const finish = (content: () => Content): Promise<unknown> | undefined => this.#finish(route, call, content);
+    if (route.kind !== "each") return finish(() => this.#contentOf(route, call));
+    const fail = (error: unknown): Promise<unknown> | undefined =>
+      finish(() => {
+        throw error;
+      });
+    let runs: readonly SweepRun[];
+    try {
+      runs = this.sweeps.run(route, call);
+    } catch (error) {
+      return fail(error);
+    }
+    if (!runs.some(({ result }) => result instanceof Promise)) return finish(() => shareOf(route, runs));
+    // The method is async, but has done all of its work.
+    const settled = runs.map(async ({ position, result }) => ({ position, result: await result }));
+    return Promise.all(settled).then((all) => finish(() => shareOf(route, all)), fail);
+  }
+
+  #finish(route: SpanningRoute, { id, method }: SpanningCall, contentOf: () => Content): Promise<unknown> | undefined {
     const { partition, packing, admits, send } = this.#options;
     let part: CallPart;
     try {
       const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
-      const content = this.#contentOf(route, given);
+      const content = contentOf();
       // An entry may hold what the method does not read, such as a timer.
-      const holdsObjects = route.kind === "gather" && Object.values(content).some(hasObjectValue);
+      const holdsObjects = route.kind === "gather" && Object.values(content as FieldContent).some(hasObjectValue);
       const wrapped = holdsObjects ? { packed: packing.pack(content, "flatten") } : packing.wrap(content);
       part = { call: id, content: encodePayload(wrapped, rules) };
     } catch (error) {
@@ -100,8 +120,7 @@ export class SpanningCalls {
     return this.#options.fields.get(name) as OwnedField;
   }
 
-  #contentOf(route: SpanningRoute, { method, keysOf }: SpanningCall): Content {
-    if (route.kind === "each") return (method(), {});
+  #contentOf(route: Exclude<SpanningRoute, SweepRoute>, { method, keysOf }: SpanningCall): Content {
     if (route.kind === "gather") {
       const fields = Object.entries(route.fields).map(([name, extent]) => {
         const field = this.#field(name);
@@ -128,20 +147,15 @@ export class SpanningCalls {
 
   #combine(route: SpanningRoute, parts: readonly CallPart[], method: () => unknown): unknown {
     const { packing } = this.#options;
-    const contents = parts.map(({ content, error }) => {
+    const all = parts.map(({ content, error }) => {
       if (content === undefined) throw packing.unpack(error as Uint8Array);
       return packing.unwrap(decodeWritable(content) as Wrapped) as Content;
     });
-    if (route.kind === "each") return undefined;
+    if (route.kind === "each") return resultOf(route, (all as (readonly SweepRun[])[]).flat());
+    const contents = all as readonly FieldContent[];
     const entriesOf = (name: string): Iterable<readonly [unknown, unknown]> =>
       inOrder(contents.map((content) => content[name] as Entries));
-    if (route.kind === "concatenate") {
-      const lists = new Map(entriesOf(route.field));
-      // A record lists its integer keys first.
-      const joined = this.#field(route.field).create(lists);
-      const keys = joined instanceof Map || joined instanceof Set ? [...lists.keys()] : Object.keys(joined);
-      return keys.flatMap((key) => lists.get(key));
-    }
+    if (route.kind === "concatenate") return [...entriesOf(route.field)].flatMap(([, list]) => list);
     const fields = Object.entries(route.fields);
     try {
       for (const [name, extent] of fields) {
@@ -160,10 +174,22 @@ function hasObjectValue(part: Entries | number): boolean {
   return typeof part !== "number" && part.values.some(isObject);
 }
 
+/** Reduces the runs of one thread to what the result needs. */
+function shareOf(route: SweepRoute, runs: readonly SweepRun[]): readonly SweepRun[] {
+  if (route.result === "list") return runs.filter(({ result }) => (result as readonly unknown[]).length > 0);
+  return route.result === undefined ? [] : [{ position: [0, 0, 0], result: resultOf(route, runs) }];
+}
+
+function resultOf({ result: kind }: SweepRoute, runs: readonly SweepRun[]): unknown {
+  if (kind === "sum") return runs.reduce((sum, { result }) => sum + (result as number), 0);
+  if (kind !== "list") return runs[0]?.result;
+  return runs.toSorted((a, b) => comparePositions(a.position, b.position)).flatMap(({ result }) => result);
+}
+
 /** Joins the entries of all threads in the order of their insertion. */
 function inOrder(parts: readonly Entries[]): Iterable<readonly [unknown, unknown]> {
-  const entries = parts.flatMap(({ keys, times, values }) =>
-    keys.map((key, index): readonly [unknown, unknown, number] => [key, values[index], times[index] ?? 0]),
+  const entries = parts.flatMap(({ keys, times, ranks, values }) =>
+    keys.map((key, index) => [key, values[index], times[index] ?? 0, ranks[index] ?? 0] as const),
   );
-  return entries.sort((a, b) => a[2] - b[2]) as Iterable<never>;
+  return entries.sort((a, b) => a[2] - b[2] || a[3] - b[3]) as Iterable<never>;
 }

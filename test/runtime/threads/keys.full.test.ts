@@ -1,5 +1,6 @@
 import { service, stop, type RunningService } from "riven/runtime";
 import { Accounts } from "./keys/accounts.ts";
+import { Sessions } from "./keys/sessions.ts";
 
 const NAMES = ["ada", "bob", "cy", "dee", "eve", "fay", "gus", "hal"];
 const OPTIONS = { secret: "pepper" };
@@ -67,5 +68,47 @@ describe("computed keys and helper objects", () => {
     const tokens = await Promise.all(NAMES.flatMap((name) => [running.logIn(name), running.invite(name)]));
     const names = await Promise.all(tokens.map((token) => running.whoIs(token)));
     expect(names).toEqual(NAMES.flatMap((name) => [name, name]));
+  });
+});
+
+describe("sweeps", () => {
+  type Target = Sessions | RunningService<Sessions>;
+  let targets: readonly [Sessions, RunningService<Sessions>];
+  let events: readonly [string[], string[]];
+
+  beforeAll(async () => {
+    targets = [new Sessions(), await service(Sessions, { threads: 3, log: () => undefined })];
+    targets[0].on("changed", (event: string) => events[0].push(event));
+    targets[1].on("changed", (event: string) => events[1].push(event));
+  });
+
+  beforeEach(() => {
+    events = [[], []];
+  });
+
+  afterAll(() => stop(targets[1]));
+
+  it("keeps the order of the entries, events and results of loops over all threads", async () => {
+    const sessions = [...NAMES.toReversed(), "ADA", "Ivy"].map((id, index) => ({ id, due: index % 3 }));
+    await expectSameOutcomes<Target>(targets, (target) => [
+      ...["b", "10", "a", "9", "c"].map((id) => () => target.note(id, id)),
+      () => target.openAll(sessions),
+      () => target.ids(),
+      () => target.takeAll(["gus", "nobody", "bob", "gus", "fay"]),
+      () => target.expire(-1),
+      () => target.expire(1),
+      () => target.closeAll(),
+      () => target.ids(),
+    ]);
+    expect(events[1]).toEqual(events[0]);
+    expect(events[0]).toContain("expired hal");
+  });
+
+  it("lets no event of a key overtake a sweep", async () => {
+    await expectSameOutcomes<Target>(targets, (target) =>
+      Array.from({ length: 20 }, () => [...NAMES.map((id) => () => target.open(id, 0)), () => target.expire(1)]).flat(),
+    );
+    const kindsOf = (list: readonly string[]): unknown[] => list.map((event) => event.replace(/^opened .*/, "opened"));
+    expect(kindsOf(events[1])).toEqual(kindsOf(events[0]));
   });
 });

@@ -5,7 +5,7 @@ import { codeOfTerm, type KeyTerm } from "../../../../decorators/keyTerm.ts";
 import type { OwnedKey } from "../../../../decorators/plainService.ts";
 import { cached } from "../../../model/lookUp.ts";
 import { membersOf } from "../../types/typeKinds.ts";
-import { FieldSegments, sharedLead, type SharedLead } from "./segments.ts";
+import { FieldSegments, sharedLead, variesIn, type SharedLead } from "./segments.ts";
 import { nameOfTerm, onlyValueOf, sourceOfTerm, termOf, type SymbolicValue } from "./symbolicValues.ts";
 import type { TermSearch } from "./terms.ts";
 import type { StateUse } from "./uses.ts";
@@ -89,7 +89,10 @@ export class KeyOwners {
     const routed = routable.filter(
       ({ use, term }) => nameOfTerm(asHashed(term)) === name && this.segments.agree(use.field, first?.use.field ?? ""),
     );
-    const owned = [...routed.map(({ use }) => use), ...uses.filter((use) => this.isDrawn(use) && !this.isObject(use))];
+    const canDraw = (use: KeyUse): boolean =>
+      this.valuesOf(use).every((value) => !drawnTermOf(value) || variesIn(value, this.segments.byField.get(use.field)));
+    const ofDraws = uses.filter((use) => this.isDrawn(use) && !this.isObject(use));
+    const owned = [...routed.map(({ use }) => use), ...ofDraws].filter(canDraw);
     const drawn = owned.flatMap((use) =>
       this.valuesOf(use)
         .flatMap((value) => drawnTermOf(value) ?? [])
@@ -111,11 +114,11 @@ export class KeyOwners {
     const [use] = shared?.uses ?? [];
     if (shared === undefined || use === undefined || !this.segments.has(shared.segments)) return undefined;
     const key = { key: shared.lead, segment: { separator: shared.separator, index: 0 } };
-    const { drawn } = this.#byWholeKey(
+    const { drawn, owned: ofDraws } = this.#byWholeKey(
       uses.filter((other) => !shared.uses.includes(other)),
       () => true,
     );
-    const owned = new Set(uses);
+    const owned = new Set([...shared.uses, ...ofDraws]);
     return sourceOfTerm(shared.lead) === "drawn"
       ? { main: undefined, owned, drawn: [...drawn, key] }
       : { main: { use, key }, owned, drawn };

@@ -14,14 +14,16 @@ import { memberType } from "../../types/ownClasses.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "../facts.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
-import { ARGUMENT, ELEMENTS, reachableFrom, type Values } from "../pointsTo/heap.ts";
+import { ARGUMENT, reachableFrom } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
+import { hasCopyableEntries } from "./copyableEntries.ts";
 import type { Holder } from "./holders.ts";
 import { KeyOwners, type KeyUse } from "./ownership.ts";
 import { Spanning } from "./spanning.ts";
 import { nameOfTerm, sourceOfTerm, termOf } from "./symbolicValues.ts";
+import { Sweep } from "./sweeps.ts";
 import { TermSearch } from "./terms.ts";
 import { encloses, UseSearch, type Scope, type StateUse } from "./uses.ts";
 
@@ -119,7 +121,7 @@ export class MethodRoutes {
     const acts = this.facts
       .effectsOf(code)
       .some(({ kind, objects }) => kind === "send" || (kind === "sink" && objects.size > 0));
-    if ((uses.length === 0 && !acts) || this.#spanning.isEach(code, scope)) return;
+    if ((uses.length === 0 && !acts) || this.#sweepRoute(code, scope, true) !== undefined) return;
     this.refusals.report(
       code,
       "RVN302",
@@ -130,6 +132,24 @@ export class MethodRoutes {
         help: `let it only loop over a field, and use the key of each entry. Or move it to an \`@Ask\` method that the application calls.${this.#clockHelp(code)}`,
       },
     );
+  }
+
+  /** Reports a sweep whose only fault is that it may throw. */
+  #sweepRoute(code: FunctionCode, scope: Scope, isTimer = false): PlainRoute | undefined {
+    const sweep = new Sweep(this.#terms, this.#spanning, this.#owners);
+    const route = sweep.routeOf(code, scope, isTimer);
+    if (sweep.thrower === undefined) return route;
+    this.refusals.report(
+      sweep.thrower,
+      "RVN302",
+      "a loop over the entries of all threads may throw halfway",
+      sweep.thrower,
+      {
+        label: "if this throws, the other threads still go on with their entries",
+        help: "put the body of the loop in a `try`, whose `catch` skips or removes the entry. Or do this step when the entry is stored, and keep its result.",
+      },
+    );
+    return { kind: "each" };
   }
 
   #clockHelp(code: FunctionCode): string {
@@ -271,9 +291,8 @@ export class MethodRoutes {
     const isAsync = (ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async) !== 0;
     const effects = this.facts.effectsOf(code);
     const throws = effects.some(({ kind }) => kind === "throw");
-    const mayReject = isAsync && throws;
-    const isEach = (): boolean => this.#isSynchronous(code) && !mayReject && this.#spanning.isEach(code, scope);
-    if (!this.#isReading(code)) return isEach() ? { kind: "each" } : undefined;
+    const sweep = (): PlainRoute | undefined => (this.#isSynchronous(code) ? this.#sweepRoute(code, scope) : undefined);
+    if (!this.#isReading(code)) return sweep();
     const result = memberType(this.facts.service.node, name, checker)?.getCallSignatures()[0]?.getReturnType();
     // The method runs once for each entry, and so not at all if there is none.
     const changesArgument = effects.some(
@@ -294,11 +313,12 @@ export class MethodRoutes {
     // A package might change the copies.
     const isForeign = effects.some(({ kind }) => kind === "foreign") && this.facts.service.options.has("isolated");
     const isCopyable = Object.entries(fields).every(
-      ([name, needed]) => needed !== "entries" || (!isForeign && this.#hasCopyableEntries(name)),
+      ([name, needed]) =>
+        needed !== "entries" || (!isForeign && hasCopyableEntries(this.facts, this.signatures, name, code)),
     );
     if (isCopyable && this.#sharedComparison(code, Object.keys(fields)) === undefined)
       return { kind: "gather", fields, ...this.#namedKeys(uses) };
-    return isEach() ? { kind: "each" } : undefined;
+    return sweep();
   }
 
   /** Lists the keys of each field of which a method reads only entries that its arguments name. */
@@ -312,39 +332,6 @@ export class MethodRoutes {
       return terms.every(isNamed) ? [[field, distinctBy(terms, nameOfTerm)] as const] : [];
     });
     return only.length === 0 ? {} : { only: Object.fromEntries(only) };
-  }
-
-  #hasCopyableEntries(field: string): boolean {
-    const { facts, signatures } = this;
-    const type = this.#typeOf(field);
-    const { blocker, classes } = signatures.copying(type, true);
-    // An interface may hide an instance of a class, whose copy would lack its methods.
-    const isData = facts.holdsOnlyData(this.#entriesOf(field), classes);
-    if (blocker !== undefined || !isData) return false;
-    for (const owner of classes) signatures.classes.add(owner);
-    return true;
-  }
-
-  /** Returns the type of a field. For a subclass, it is that of the Map or the Set which that extends. */
-  #typeOf(field: string): ts.Type {
-    const { node, open } = this.facts.service;
-    const { checker } = open;
-    const propertyOf = (owner: ts.Type, name: string): ts.Type => {
-      const symbol = owner.getProperties().find((property) => ts.symbolName(property) === name);
-      return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
-    };
-    const type = field.split(".").reduce(propertyOf, checker.getTypeAtLocation(node));
-    const [visit] = this.facts.holders.has(field) ? propertyOf(type, "forEach").getCallSignatures() : [];
-    const [callback] = visit?.parameters.flatMap((symbol) => checker.getTypeOfSymbol(symbol).getCallSignatures()) ?? [];
-    const whole = callback?.parameters[2];
-    return whole === undefined ? type : checker.getTypeOfSymbol(whole);
-  }
-
-  #entriesOf(field: string): Values {
-    const values = this.facts.fieldValues(field);
-    return this.facts.holders.has(field)
-      ? values.flatMap(({ cells }) => [...(cells.get(ELEMENTS)?.values ?? [])])
-      : values;
   }
 
   /** Finds a test for the identity of a shared object to which entries refer. In a copy of those, it is another object. */
@@ -368,7 +355,13 @@ export class MethodRoutes {
   #explainKey({ key, scope }: KeyUse): DiagnosticDetails {
     const terms = this.#terms;
     terms.forgetObstacle();
-    terms.termsOf(key, scope);
+    const [value] = terms.termsOf(key, scope);
+    const term = value && termOf(value);
+    if (term !== undefined && sourceOfTerm(term) === "element")
+      return {
+        label: "each element of this list has a key of its own",
+        help: "let the method take one element, and call it for each with `Promise.all`. Or keep one synchronous loop over an array parameter, whose rounds use only the key of their element, and do not end the loop.",
+      };
     const { node = key, helper } = terms.obstacle ?? {};
     const span = spanOf(node, this.facts.service.open.root);
     return {
@@ -440,7 +433,7 @@ export class MethodRoutes {
       ],
       help: isSame
         ? `make one call for each key, or name \`${method}\` in \`borrows\`.`
-        : `move \`${field}\` out of the class, into an object that a module exports. Change it here through \`sink(object)\`, whose calls run in the application, and read it there; a method without \`@Ask\` may delegate to it. Or emit an event, on which the application updates it or calls a second service.`,
+        : `if the entries of \`${field}\` belong to the first key, begin their keys with it and a separator. Otherwise move \`${field}\` out of the class, into an object that a module exports. Change it here through \`sink(object)\`, whose calls run in the application, and read it there; a method without \`@Ask\` may delegate to it. Or emit an event, on which the application updates it or calls a second service.`,
     });
   }
 }
@@ -458,5 +451,6 @@ function fieldUses(uses: readonly StateUse[]): readonly FieldUse[] {
 
 function isPresenceTest({ kind, node }: FieldUse): boolean {
   const callee = ts.isCallExpression(node) ? node.expression : undefined;
-  return kind === "key" && callee !== undefined && isAccess(callee) && accessedName(callee) === "has";
+  const isNamed = callee !== undefined && isAccess(callee) && /^has(?:Own)?$/.test(accessedName(callee) ?? "");
+  return kind === "key" && (isNamed || ts.isBinaryExpression(node));
 }

@@ -30,6 +30,15 @@ function templateOf(value: SymbolicValue): Template | undefined {
   return typeof lead === "object" && isClosed ? { before, lead, after } : undefined;
 }
 
+/** Tests whether the computed part of a key decides its segment, so that a thread can draw one that it owns. */
+export function variesIn(value: SymbolicValue, segment: KeySegment | undefined): boolean {
+  const [first] = value.kind === "join" ? value.parts : [];
+  return (
+    segment === undefined ||
+    (typeof first === "string" ? first : "").split(segment.separator).length === segment.index + 1
+  );
+}
+
 export interface SharedLead {
   readonly lead: KeyTerm;
   readonly separator: string;

@@ -1,12 +1,12 @@
-/** Recognises the methods and timers that treat each entry of a field by itself, so that each thread can do its share. */
+/** Recognises the loops that treat each entry of a field by itself, so that each thread can do its share. */
 import { ts } from "ts-morph";
 import { isAccess } from "../../desugar/nodes.ts";
 import { callOf, isAssigned, unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
-import { reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
+import { reachableFrom, type AbstractObject, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import { initializerOf, type FunctionCode } from "../serviceClass.ts";
+import { initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import { isOnlyCompared } from "./clockReadings.ts";
 import type { FieldSegments } from "./segments.ts";
 import { areEqual } from "./symbolicValues.ts";
@@ -21,44 +21,8 @@ export class Spanning {
     private readonly segments: FieldSegments,
   ) {}
 
-  /** Tests whether running a function on each thread does what running it once on all entries would. */
-  isEach(code: FunctionCode, scope: Scope, depth = 0): boolean {
-    if (
-      depth > 8 ||
-      code.asteriskToken !== undefined ||
-      !code.parameters.every((parameter) => this.#isInert(parameter, scope))
-    )
-      return false;
-    return statementsOf(code).every((statement) => this.#isEachStatement(statement, scope, depth));
-  }
-
-  #isEachStatement(node: ts.Node, scope: Scope, depth: number): boolean {
-    const { search } = this.terms;
-    const next = (inner: ts.Node | undefined): boolean =>
-      inner === undefined || this.#isEachStatement(inner, scope, depth);
-    if (ts.isBlock(node)) return node.statements.every(next);
-    if (ts.isIfStatement(node))
-      return this.#isInert(node.expression, scope) && next(node.thenStatement) && next(node.elseStatement);
-    if (ts.isReturnStatement(node)) return node.expression === undefined;
-    if (ts.isExpressionStatement(node) || ts.isVoidExpression(node)) return next(node.expression);
-    const iteration = this.#iterationBy(node, scope);
-    if (iteration !== undefined) return this.#isIndependent(node, iteration, scope);
-    if (ts.isCallExpression(node)) {
-      const callee = unwrapped(node.expression);
-      const field = isAccess(callee) ? search.fieldOf(callee.expression, scope) : undefined;
-      if (isAccess(callee) && field !== undefined && accessedName(callee) === "clear") return true;
-      const code = search.calleeOf(node, scope);
-      const inner = code && scope.entered.get(node);
-      if (code && inner)
-        return (
-          node.arguments.every((argument) => this.#isInert(argument, scope)) && this.isEach(code, inner, depth + 1)
-        );
-    }
-    return this.#isInert(node, scope);
-  }
-
   /** Recognises a loop over a field, or a call of `forEach`. */
-  #iterationBy(node: ts.Node, scope: Scope): FieldIteration | undefined {
+  iterationBy(node: ts.Node, scope: Scope): FieldIteration | undefined {
     const { terms } = this;
     if (ts.isForOfStatement(node)) return terms.iterationOf(node.expression, scope);
     if (ts.isForInStatement(node)) return terms.iterationOf(node.expression, scope, "key");
@@ -74,7 +38,7 @@ export class Spanning {
    * Tests for code that may run once on each thread, because it has no effect and the same result on all. The readings of
    * the clock differ, but one that is only compared merely moves the moment at which a thread sweeps.
    */
-  #isInert(node: ts.Node, scope: Scope): boolean {
+  isInert(node: ts.Node, scope: Scope): boolean {
     const { search } = this.terms;
     const { facts } = search;
     const isHarmless = (effect: SideEffect): boolean => {
@@ -92,7 +56,7 @@ export class Spanning {
 
   /** Tests for code that may run once for each entry of a list, all of which must see the same moment. */
   #isRepeatable(node: ts.Node, scope: Scope): boolean {
-    return this.#isInert(node, scope) && !this.terms.search.facts.effectsOf(node).some(({ kind }) => kind === "clock");
+    return this.isInert(node, scope) && !this.terms.search.facts.effectsOf(node).some(({ kind }) => kind === "clock");
   }
 
   changesState({ kind, objects }: SideEffect): boolean {
@@ -107,12 +71,16 @@ export class Spanning {
    * Tests whether the rounds of a loop cannot affect each other: each uses only the key of its entry, none ends the loop,
    * and none changes a variable or an object from outside.
    *
-   * @param output An array to which the rounds may only append.
+   * @param outputs The variables to which the rounds only add.
    */
-  #isIndependent(loop: ts.Node, iteration: FieldIteration, scope: Scope, output?: ts.Node): boolean {
+  areIndependent(
+    loop: ts.Node,
+    iteration: FieldIteration,
+    scope: Scope,
+    outputs: ReadonlySet<ts.Node> = new Set(),
+  ): boolean {
     const { terms } = this;
     const { search } = terms;
-    const { facts } = search;
     const own = [{ kind: "visited", loop: iteration.loop }] as const;
     const uses = search
       .usesIn(loop, scope)
@@ -130,7 +98,13 @@ export class Spanning {
         deletion.stored === undefined &&
         writes.slice(index).some(({ stored, node }) => stored !== undefined && !excludes(deletion.node, node)),
     );
-    if (isReinserted) return false;
+    return !isReinserted && this.keepsToItself(loop, scope, outputs);
+  }
+
+  /** Tests whether no round ends a loop, or changes a variable or an object from outside. */
+  keepsToItself(loop: ts.Node, scope: Scope, outputs: ReadonlySet<ts.Node>): boolean {
+    const { search } = this.terms;
+    const { facts } = search;
     const direct = nodesIn(loop, (node) => !ts.isFunctionLike(node));
     const leaves = (node: ts.Node): boolean => {
       if (ts.isBreakOrContinueStatement(node) && node.label !== undefined) return true;
@@ -138,24 +112,25 @@ export class Spanning {
         ts.isIterationStatement(outer, false) || ts.isSwitchStatement(outer);
       return ts.isReturnStatement(node) || (ts.isBreakStatement(node) && ts.findAncestor(node, isTarget) === loop);
     };
-    const effects = facts.effectsOf(loop);
-    if (direct.some(leaves) || direct.some(ts.isAwaitExpression) || effects.some(({ kind }) => kind === "throw"))
-      return false;
+    if (direct.some(leaves) || direct.some(ts.isAwaitExpression)) return false;
     const written = new Set(facts.effects("write", "call").flatMap(({ objects }) => [...objects]));
-    return nodesIn(loop)
-      .filter(ts.isIdentifier)
-      .every((name) => {
+    // The functions that a round gets from outside, such as a predicate, must keep to themselves too.
+    const run = new Set([loop]);
+    const isFixed = (object: AbstractObject): boolean => {
+      if (object.kind === "function" && object.scope !== undefined && isCode(object.node)) run.add(object.node);
+      else if (object.kind === "function") return false;
+      return !written.has(object);
+    };
+    for (const code of run)
+      for (const name of nodesIn(code).filter(ts.isIdentifier)) {
         const isProperty = ts.isPropertyAccessExpression(name.parent) && name.parent.name === name;
         const declaration = isProperty ? undefined : search.declarationOf(name);
-        if (declaration === undefined || encloses(loop, declaration) || ts.isSourceFile(ownerOf(declaration)))
-          return true;
-        if (declaration === output) return isAppending(name, facts.service.open.checker);
-        if ((search.fieldOf(name, scope) ?? search.holderOf(name, scope)) !== undefined) return true;
-        const isMutable = [...reachableFrom(facts.valuesOf(name))].some(
-          (object) => written.has(object) || object.kind === "function",
-        );
-        return !isAssigned(name) && !isMutable;
-      });
+        if (declaration === undefined || encloses(code, declaration) || ts.isSourceFile(ownerOf(declaration))) continue;
+        if (code === loop && outputs.has(declaration)) continue;
+        if ((search.fieldOf(name, scope) ?? search.holderOf(name, scope)) !== undefined) continue;
+        if (isAssigned(name) || ![...reachableFrom(facts.valuesOf(name))].every(isFixed)) return false;
+      }
+    return true;
   }
 
   /** Returns the field to whose entries the elements of a method's result belong. The method must change nothing. */
@@ -180,10 +155,19 @@ export class Spanning {
       const isFilled = before.some((statement) =>
         nodesIn(statement).some((node) => node.parent !== output && terms.search.declarationOf(node) === output),
       );
-      const iteration = this.#iterationBy(ts.isExpressionStatement(loop) ? loop.expression : loop, scope);
+      const iteration = this.iterationBy(ts.isExpressionStatement(loop) ? loop.expression : loop, scope);
+      const { checker } = terms.search.facts.service.open;
+      const isAppended = nodesIn(loop).every(
+        (node) => terms.search.declarationOf(node) !== output || isAppending(node, checker),
+      );
       const isSimple =
-        !isFilled && encloses(code, value) && before.every((statement) => this.#isRepeatable(statement, scope));
-      return isSimple && iteration && this.#isIndependent(loop, iteration, scope, output) ? iteration.field : undefined;
+        !isFilled &&
+        isAppended &&
+        encloses(code, value) &&
+        before.every((statement) => this.#isRepeatable(statement, scope));
+      return isSimple && iteration && this.areIndependent(loop, iteration, scope, new Set([output as ts.Node]))
+        ? iteration.field
+        : undefined;
     }
     if (!statements.slice(0, -1).every((statement) => this.#isRepeatable(statement, scope))) return undefined;
     const node = unwrapped(result);
@@ -194,18 +178,18 @@ export class Spanning {
       return node.arguments.every((argument) => this.#isRepeatable(argument, scope))
         ? this.concatenatedField(helper, inner, depth + 1)
         : undefined;
-    const iteration = this.#pipelineOf(node, scope);
-    return iteration && this.#isIndependent(node, iteration, scope) ? iteration.field : undefined;
+    const iteration = this.pipelineOf(node, scope);
+    return iteration && this.areIndependent(node, iteration, scope) ? iteration.field : undefined;
   }
 
   /** Recognises a chain of steps that map each element to some elements, without knowing its position. */
-  #pipelineOf(written: ts.Expression, scope: Scope): FieldIteration | undefined {
+  pipelineOf(written: ts.Expression, scope: Scope): FieldIteration | undefined {
     const node = unwrapped(written);
 
     if (ts.isArrayLiteralExpression(node)) {
       const [only, other] = node.elements;
       return only && other === undefined && ts.isSpreadElement(only)
-        ? this.#pipelineOf(only.expression, scope)
+        ? this.pipelineOf(only.expression, scope)
         : undefined;
     }
     const callee = ts.isCallExpression(node) ? unwrapped(node.expression) : undefined;
@@ -213,10 +197,10 @@ export class Spanning {
       return this.terms.iterationOf(node, scope);
     const [name = "", [first, second]] = [accessedName(callee), node.arguments];
     if (this.terms.search.facts.libraryNameOf(callee) === "Array.from")
-      return first && (second === undefined || takesAtMost(second, 1)) ? this.#pipelineOf(first, scope) : undefined;
-    if (name === "toArray") return this.#pipelineOf(callee.expression, scope);
+      return first && (second === undefined || takesAtMost(second, 1)) ? this.pipelineOf(first, scope) : undefined;
+    if (name === "toArray") return this.pipelineOf(callee.expression, scope);
     if (/^(?:map|filter|flatMap)$/.test(name))
-      return takesAtMost(first, 1) ? this.#pipelineOf(callee.expression, scope) : undefined;
+      return takesAtMost(first, 1) ? this.pipelineOf(callee.expression, scope) : undefined;
     return this.terms.iterationOf(node, scope);
   }
 }
@@ -233,7 +217,7 @@ function excludes(earlier: ts.Node, later: ts.Node): boolean {
 }
 
 /** Tests for `list` in `list.push(…)`, where nothing reads the new length. */
-function isAppending({ parent }: ts.Node, checker: ts.TypeChecker): boolean {
+export function isAppending({ parent }: ts.Node, checker: ts.TypeChecker): boolean {
   const call = isAccess(parent) && accessedName(parent) === "push" ? callOf(parent) : undefined;
   return call !== undefined && isDropped(call, checker);
 }

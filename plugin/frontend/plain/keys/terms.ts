@@ -1,7 +1,7 @@
 /** Names the values of keys, so that equal names are equal values within one call, with its continuations and timers. */
 import { ts } from "ts-morph";
 import { nodesOfKind, type KeyCode } from "../../../../decorators/keyCode.ts";
-import { codeOfTerm } from "../../../../decorators/keyTerm.ts";
+import { codeOfTerm, type KeyTerm } from "../../../../decorators/keyTerm.ts";
 import { cached } from "../../../model/lookUp.ts";
 import type { ModuleExport } from "../../../model/plainVerdict.ts";
 import { baseOf, isAccess, isAssignment, isStatic } from "../../desugar/nodes.ts";
@@ -19,6 +19,7 @@ import {
   areEqual,
   join,
   onlyValueOf,
+  sourceOfTerm,
   termOf,
   UNKNOWN,
   type PossibleValues,
@@ -97,7 +98,9 @@ export class TermSearch implements TranslationContext {
     // The name of a property, as in `record.name`, is no expression.
     if (ts.isPropertyAccessExpression(node.parent) && node.parent.name === node) return otherwise;
     const code = this.#translate(node, scope);
-    return code === undefined ? otherwise : computed(code, node);
+    // In `alias ?? randomUUID()`, the thread owns either key, although no one can compute the choice.
+    const isOfNoUse = code === undefined || (otherwise.length > 1 && sourceOfTerm({ code, source: "" }) === undefined);
+    return isOfNoUse ? otherwise : computed(code, node);
   }
 
   #translate(node: ts.Expression, scope: Scope): KeyCode | undefined {
@@ -161,7 +164,8 @@ export class TermSearch implements TranslationContext {
     const fallback = this.termsOf(declaration.initializer, scope);
     if (onlyValueOf(given)?.kind === "undefined") return fallback;
     const [first, second] = [this.#wholeCodeOf(given), this.operandOf(declaration.initializer, scope)];
-    if (first === undefined || second === undefined) return [...given, ...fallback];
+    if (first === undefined || second === undefined || nodesOfKind(second, "drawn").length > 0)
+      return [...given, ...fallback];
     return computed(withDefault(first, second), declaration, declaration.name.getText());
   }
 
@@ -272,6 +276,7 @@ export class TermSearch implements TranslationContext {
     const isChoice = operator === "" || DEFAULTING.has(assignment.operatorToken.kind);
     const either = isChoice ? [...before, ...value] : UNKNOWN;
     if (old === undefined || right === undefined || test === undefined || onlyValueOf(either)) return either;
+    if (isChoice && nodesOfKind(right, "drawn").length > 0) return either;
     const updated: KeyCode = operator === "" ? right : ["binary", operator, old, right];
     return computed(["if", test, updated, old], assignment, assignment.left.getText());
   }
@@ -340,8 +345,45 @@ export class TermSearch implements TranslationContext {
   #elementOf(source: ts.Expression, loop: ts.Node, scope: Scope): PossibleValues {
     const iteration = this.iterationOf(source, scope);
     const list = iteration === undefined ? this.operandOf(unwrapped(source), scope) : undefined;
-    if (list === undefined) return visitedBy(iteration);
-    return computed(["element", list, loop.pos], source, `an element of ${source.getText()}`);
+    if (list !== undefined) return computed(["element", list, loop.end], source, `an element of ${source.getText()}`);
+    return iteration === undefined ? this.#listedBy(unwrapped(source), loop, scope) : visitedBy(iteration);
+  }
+
+  /** Names the elements of a list that is made from the entries of a field. */
+  #listedBy(node: ts.Expression, loop: ts.Node, scope: Scope): PossibleValues {
+    const { search } = this;
+    const ofField = (values: PossibleValues): PossibleValues =>
+      values.every(({ kind }) => /^(?:visited|entry|pair)$/.test(kind)) ? values : UNKNOWN;
+    if (ts.isCallExpression(node) && isAccess(node.expression)) {
+      const [name, [visit]] = [accessedName(node.expression), node.arguments];
+      if (name === "map" && isCode(visit)) return ofField(this.resultsOf(visit, scope));
+      const isSelecting = name === "filter" || name === "toArray";
+      return isSelecting ? ofField(this.#elementOf(node.expression.expression, loop, scope)) : UNKNOWN;
+    }
+    const variable = search.declarationOf(node);
+    const value =
+      variable && ts.getCombinedNodeFlags(variable) & ts.NodeFlags.Const ? initializerOf(variable) : undefined;
+    if (variable === undefined || !value || scopeOf(variable, scope) !== scope || value.end > node.pos) return UNKNOWN;
+    const users = nodesIn(ownerOf(variable))
+      .filter((mention) => mention.parent !== variable && search.declarationOf(mention) === variable)
+      .map(({ parent }) => parent);
+    const isMember = (user: ts.Node, name: RegExp): boolean => isAccess(user) && name.test(accessedName(user) ?? "");
+    const isKnown = (user: ts.Node): boolean =>
+      ts.isForOfStatement(user) || ts.isReturnStatement(user) || isMember(user, /^(?:push|length|forEach)$/);
+    const pushed = users
+      .filter((user) => isMember(user, /^push$/))
+      .flatMap(({ parent }) =>
+        ts.isCallExpression(parent) ? parent.arguments.flatMap((part) => this.termsOf(part, scope)) : UNKNOWN,
+      );
+    const isEmpty = ts.isArrayLiteralExpression(value) && value.elements.length === 0;
+    return users.every(isKnown)
+      ? ofField([...(isEmpty ? [] : this.#elementOf(value, loop, scope)), ...pushed])
+      : UNKNOWN;
+  }
+
+  /** Tests whether a key is computed from what a loop has reached, and not from an element of an inner one. */
+  isElementOf(key: KeyTerm, loop: ts.Node): boolean {
+    return nodesOfKind(codeOfTerm(key), "element").every((element) => element[2] === loop.end);
   }
 
   /** Names a parameter of a function that is written as the argument of a call. */
@@ -447,10 +489,19 @@ export class TermSearch implements TranslationContext {
         if (ts.isArrayLiteralExpression(node)) return UNKNOWN;
         const writes = facts.writesTo(node, name);
         if (ts.isNewExpression(node)) return this.#field(node.expression, node, name, writes, scope);
+        const { checker } = facts.service.open;
         const last = node.properties.findLast(
           (property) => property.name === undefined || (nameOf(property.name) ?? name) === name,
         );
-        if (last?.name === undefined || writes.length > 0 || nameOf(last.name) === undefined) return UNKNOWN;
+        if (last === undefined || writes.length > 0) return UNKNOWN;
+        // A spread may have more properties than its type, but not fewer.
+        if (ts.isSpreadAssignment(last)) {
+          const copied = checker.getTypeAtLocation(last.expression).getProperty(name);
+          const isCopied =
+            copied !== undefined && (copied.flags & (ts.SymbolFlags.Optional | ts.SymbolFlags.Accessor)) === 0;
+          return isCopied ? this.#property(this.termsOf(last.expression, scope), name) : UNKNOWN;
+        }
+        if (nameOf(last.name) === undefined) return UNKNOWN;
         if (ts.isPropertyAssignment(last)) return this.termsOf(last.initializer, scope);
         return ts.isShorthandPropertyAssignment(last) ? this.termsOf(last.name, scope) : UNKNOWN;
       }

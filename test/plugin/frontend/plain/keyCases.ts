@@ -124,6 +124,18 @@ export const COMPUTED: Cases = {
     module: CRYPTO,
     members: `${COUNTS} @Ask() open() { const id = \`s_\${randomUUID()}\`; this.counts.set(id, 1); return id; }`,
   },
+  "a key that is given or drawn": {
+    expected: "a",
+    module: CRYPTO,
+    members: keyedBy("key", "const key = a ?? randomUUID().slice(9);", "a?: string"),
+  },
+  "the id in a changed copy of an entry": {
+    expected: "id, id",
+    members: `private users = new Map<string, { id: string; name: string }>();
+      private save(user: { id: string; name: string }) { this.users.set(user.id, user); }
+      @Ask() add(id: string) { this.save({ id, name: "" }); }
+      @Ask() rename(id: string, name: string) { const user = this.users.get(id); if (user) this.save({ ...user, name }); }`,
+  },
   "two draws in one key": refused("randomUUID() + randomUUID()", "", CRYPTO),
 };
 
@@ -232,6 +244,13 @@ const reading = (expected: string, result: string): Case => ({
     @Ask() read(a: string, b: string, list: string[]) { ${result} }`,
 });
 
+const ofRooms = (expected: string, value: string): Case => ({
+  expected,
+  module: "class Room { moves = 0; score() { return this.moves * 2; } get half() { return this.moves / 2; } }",
+  members: `private rooms = new Map<string, Room>(); @Ask() open(id: string) { this.rooms.set(id, new Room()); }
+    @Ask() sorted() { return [...this.rooms.values()].map((room) => ${value}).sort(); }`,
+});
+
 export const SEVERAL_KEYS: Cases = {
   "a tenant, and its documents": saving(
     "tenant split by /, path split by /",
@@ -241,6 +260,11 @@ export const SEVERAL_KEYS: Cases = {
   "a rest that comes from an entry": saving(
     "tenant split by :",
     "const n = this.used.get(tenant) ?? 0; this.used.set(tenant, n + 1); this.texts.set(`${tenant}:${n}`, name);",
+  ),
+  "a drawn key whose segment is constant": saving(
+    "RVN305",
+    "this.used.set(tenant, 1); this.texts.set(`${tenant}/${name}`, name);",
+    "@Ask() draft(): void { this.texts.set(`drafts/${crypto.randomUUID()}`, ''); }",
   ),
   "a tenant without a separator": saving("RVN303", "this.used.set(tenant, 1); this.texts.set(tenant + name, name);"),
   "a tenant at the end": saving("RVN303", "this.used.set(tenant, 1); this.texts.set(`${name}/${tenant}`, name);"),
@@ -256,9 +280,123 @@ export const SEVERAL_KEYS: Cases = {
     "(gather counts keys [id.trim()])",
     "return list.filter((id) => this.counts.has(id.trim()));",
   ),
+  "the fields of instances whose class is not exported": ofRooms("id, (gather rooms entries)", "room.moves"),
+  "a method of such instances": ofRooms("RVN302", "room.score()"),
+  "a getter of such instances": ofRooms("RVN302", "room.half"),
+  "the class of such instances": ofRooms("RVN302", "room instanceof Room"),
   "a key that an entry names": reading("(gather counts entries)", "return this.counts.get(this.counts.get(a) ?? b);"),
   "a key from two rounds": reading(
     "(gather counts keys)",
     "let last!: string; for (const id of list) { if (this.counts.has(last + id)) return id; last = id; }",
+  ),
+};
+
+const SESSIONS = `private readonly sessions = new Map<string, { due: number; json: string; hits: { at: number }[] }>();
+  private readonly names = new Map<string, string>();
+  @Ask() open(id: string, json: string): void { this.sessions.set(id, { due: 1, json, hits: [] }); this.names.set(id, id); }`;
+const sweeping = (expected: string, body: string, module = ""): Case => ({
+  expected: expected.startsWith("RVN") ? expected : `id, ${expected}`,
+  module,
+  base: "EventEmitter",
+  members: `${SESSIONS} @Ask() sweep(now: number, ids: string[]) { ${body} }`,
+});
+/** A sweep that removes the entries for which a test holds. */
+const removing = (expected: string, test: string, module = ""): Case =>
+  sweeping(expected, `for (const [id, session] of this.sessions) if (${test}) this.sessions.delete(id);`, module);
+
+const REMOVE_IF = `function removeIf(map: Map<string, string>, test: (value: string) => boolean): void {
+  for (const [key, value] of map) if (test(value)) map.delete(key); }`;
+
+export const SWEEPS: Cases = {
+  "an expiry": removing("(each)", "Math.max(session.due, 0) < Date.now() || session.json.trim().length === 0"),
+  "a guarded element": removing("(each)", "session.hits.length > 0 && session.hits[0].at < now"),
+  "the entry that the loop has reached": removing("(each)", "this.sessions.get(id)!.due < now"),
+  "`JSON.parse`": removing("RVN302", "JSON.parse(session.json) === null"),
+  "a constructor that parses": removing("RVN302", "new URL(session.json).port"),
+  "a date that may be invalid": removing("RVN302", 'new Date(session.due).toISOString() < "2020"'),
+  "an assertion of presence": removing("RVN302", "this.names.get(id)!.length > 3"),
+  "an element that may be absent": removing("RVN302", "session.hits[0].at < now"),
+  "a function that decodes": removing(
+    "RVN302",
+    "isOld(id)",
+    'const isOld = (id: string) => decodeURIComponent(id) === "";',
+  ),
+  "a `pure` function": removing("RVN302", "isOld(id)", "const isOld = pure((id: string) => BigInt(id) > 1n);"),
+  "a round in a `try`": sweeping(
+    "(each)",
+    `for (const [id, { json }] of this.sessions)
+      try { if (!JSON.parse(json).ok) throw new Error("Old."); } catch { this.sessions.delete(id); }`,
+  ),
+  "a `throw` before the loop": sweeping("(each)", 'if (now < 0) throw new Error("Early."); this.sessions.clear();'),
+  events: sweeping(
+    "(each ordered)",
+    'for (const id of [...this.sessions.keys()]) this.emit("closed", id); this.sessions.clear();',
+  ),
+  "a count": sweeping(
+    "(each sum)",
+    "if (now < 0) return 0; let count = 0; for (const [id, { due }] of this.sessions) if (due < now) { this.sessions.delete(id); count++; } return count;",
+  ),
+  "a difference of sizes": sweeping(
+    "(each sum)",
+    "const before = this.names.size; this.names.clear(); return before - this.names.size;",
+  ),
+  "a count that a round reads": sweeping(
+    "RVN302",
+    "let count = 0; for (const id of this.names.keys()) if (count++ < 3) this.names.delete(id);",
+  ),
+  "a count in an event": sweeping(
+    "RVN302",
+    'let count = 0; for (const id of this.names.keys()) { this.names.delete(id); count++; } this.emit("swept", count);',
+  ),
+  "a count that decides": sweeping(
+    "RVN302",
+    "let count = 0; for (const _ of this.names) count++; if (count > 3) this.names.clear();",
+  ),
+  "a sum of fractions": sweeping(
+    "RVN302",
+    "let sum = 0; for (const [id, { due }] of this.sessions) { sum += due; this.sessions.delete(id); } return sum;",
+  ),
+  "a list of what was removed": sweeping(
+    "(each list ordered)",
+    "const gone: string[] = []; for (const [id, { due }] of this.sessions) if (due < now) { this.sessions.delete(id); gone.push(id); } return gone;",
+  ),
+  "a list that a second loop removes": sweeping(
+    "(each sum)",
+    "const old = [...this.sessions].filter(([, { due }]) => due < now).map(([id]) => id); for (const id of old) this.sessions.delete(id); return old.length;",
+  ),
+  "a list that is cut": sweeping(
+    "RVN302",
+    "const old = [...this.names.keys()]; old.length = 3; for (const id of old) this.names.delete(id);",
+  ),
+  "a list that a second loop inserts again": sweeping(
+    "RVN302",
+    "const all = [...this.names.keys()]; this.names.clear(); for (const id of all) this.names.set(id, id);",
+  ),
+  "a list of keys in the arguments": sweeping(
+    "(each id.trim() same)",
+    "for (const id of ids) this.names.set(id.trim(), id); return ids.length;",
+  ),
+  "such a list with events and a count": sweeping(
+    "(each an element of ids sum ordered)",
+    'let count = 0; ids.forEach((id) => { if (this.names.delete(id)) { count++; this.emit("gone", id); } }); return count;',
+  ),
+  "such a list with a result for each key": sweeping(
+    "(each an element of ids list ordered)",
+    "return ids.map((id) => this.names.delete(id));",
+  ),
+  "a predicate from outside the loop": sweeping(
+    "(each)",
+    "removeIf(this.names, (name) => name.length > now);",
+    REMOVE_IF,
+  ),
+  "a predicate that counts": sweeping("RVN302", "let left = 3; removeIf(this.names, () => left-- > 0);", REMOVE_IF),
+  "such a list with a second key": sweeping(
+    "RVN305",
+    'for (const id of ids) this.names.set(id, this.names.get(id + "x") ?? "");',
+  ),
+  "such a list that each entry keeps": sweeping("RVN305", "for (const id of ids) this.names.set(id, [...ids].join());"),
+  "such a list with positions": sweeping(
+    "RVN305",
+    "ids.forEach((id, index) => { this.names.set(id, String(index)); });",
   ),
 };

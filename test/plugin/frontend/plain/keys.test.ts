@@ -1,9 +1,9 @@
 import type { PlainVerdict } from "../../../../plugin/frontend/plain/provePlain.ts";
 import { sourceOf } from "./cases.ts";
-import { COMPUTED, HELPERS, SEVERAL_KEYS } from "./keyCases.ts";
+import { COMPUTED, HELPERS, SEVERAL_KEYS, SWEEPS } from "./keyCases.ts";
 import { proveAll, summarise } from "./proveAll.ts";
 
-const GROUPS = { "computed keys": COMPUTED, "helper objects": HELPERS, "several keys": SEVERAL_KEYS };
+const GROUPS = { "computed keys": COMPUTED, "helper objects": HELPERS, "several keys": SEVERAL_KEYS, sweeps: SWEEPS };
 const CASES = Object.values(GROUPS).flatMap((group) => Object.values(group));
 
 let verdicts: ReadonlyMap<string, PlainVerdict>;

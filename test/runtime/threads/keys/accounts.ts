@@ -53,11 +53,19 @@ class DefaultMap<K, V> extends Map<K, V> {
   }
 }
 
+class Counter {
+  count = 0;
+
+  add(): number {
+    return ++this.count;
+  }
+}
+
 @Service()
 export class Accounts {
   readonly #users = new Repository<string>();
   private readonly sessions = new Repository<string>();
-  private readonly hits = new DefaultMap<string | number, { count: number }>(() => ({ count: 0 }));
+  private readonly hits = new DefaultMap<string | number, Counter>(() => new Counter());
   private readonly used = new Map<string, number>();
   private readonly documents = new Map<string, string>();
   readonly #secret: string;
@@ -102,23 +110,23 @@ export class Accounts {
   }
 
   @Ask() hitShard(text: string): number {
-    return ++this.hits.get(shardOf(text)).count;
+    return this.hits.get(shardOf(text)).add();
   }
 
   @Ask() hitHost(url: string): number {
-    return ++this.hits.get(hostOf(url)).count;
+    return this.hits.get(hostOf(url)).add();
   }
 
   @Ask() hitPair({ from, to = "all" }: { from: string; to?: string }): number {
-    return ++this.hits.get([from, to].sort().join(":")).count;
+    return this.hits.get([from, to].sort().join(":")).add();
   }
 
   @Ask() hitSigned(text: string): number {
-    return ++this.hits.get(`${REALM}:${createHmac("sha1", this.#secret).update(text).digest("hex")}`).count;
+    return this.hits.get(`${REALM}:${createHmac("sha1", this.#secret).update(text).digest("hex")}`).add();
   }
 
   @Ask() hitEncoded(text: string): number {
-    return ++this.hits.get(decodeURIComponent(text)).count;
+    return this.hits.get(decodeURIComponent(text)).add();
   }
 
   @Ask() mostHit(): [string | number, number][] {

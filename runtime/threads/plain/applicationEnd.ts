@@ -17,6 +17,7 @@ import type { DescribedMethod, KnownPath, PlainDescription } from "./describePla
 import { ANSWER, CALL, END_OF_TURN, FORGET, KEEP, NO_CALL, OPERATIONS, REPLY, TELL, USE } from "./entries.ts";
 import { encodeOutcome, EntryWriter, readEntries, type Entry } from "./entries.ts";
 import { ALL_THREADS, notSent, PendingCalls, type Call } from "./pendingCalls.ts";
+import { SweepOrder } from "./sweepOrder.ts";
 
 export interface ApplicationEndOptions {
   readonly description: PlainDescription;
@@ -46,9 +47,12 @@ export class ApplicationEnd {
     this.#options = options;
     this.#threads = workers.ports.length - 1;
     this.#answered = Array.from({ length: this.#threads }, () => []);
+    const deliver = (entries: readonly Entry[], thread: number): void => this.#receive(entries, 0, thread);
+    const sweeps = options.description.ordersEvents ? new SweepOrder(this.#threads, deliver) : undefined;
+    const receive = sweeps?.push.bind(sweeps) ?? deliver;
     const turns = new WholeTurns<Entry>(backlogs, (entries, thread) => {
       workers.receiveReports(thread);
-      if (workers.checkCode()) this.#receive(entries, 0, thread);
+      if (workers.checkCode()) receive(entries, thread);
     });
     this.#links = new FrameLinks({
       ports: workers.ports,

@@ -28,6 +28,10 @@ export const KEEP = 6;
 export const FORGET = 7;
 /** To the application: the calls that this worker has answered need their contexts no longer, unless they are kept. */
 export const END_OF_TURN = 8;
+/** To the application: the next entries belong to the round of a sweep at the position `index`, `number`, `target`. */
+export const ROUND = 9;
+/** To the application: ends this worker's share of a sweep, which its first round has begun. */
+export const END_OF_SWEEP = 10;
 
 export const OPERATIONS = ["tell", "ask", "set", "release"] as const;
 

@@ -102,6 +102,7 @@ function assemble(
     partitions,
     callbacks,
     sendPart: (part) => end.sendPart(part),
+    markRound: (position) => end.markRound(position),
     crash,
   });
   const runner = new CallRunner({ methods, instance, native, end, callsBack, watch, noteMethod, crash });

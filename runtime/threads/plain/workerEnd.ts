@@ -11,10 +11,24 @@ import { PayloadTooLarge } from "../../wire/codec/payloadError.ts";
 import type { PayloadRules } from "../../wire/codec/payloadRules.ts";
 import type { FrameLinks } from "../frameLinks.ts";
 import type { DescribedMethod, KnownPath, PlainDescription } from "./describePlain.ts";
-import { END_OF_TURN, FORGET, KEEP, NO_CALL, NO_PAYLOAD, OPERATIONS, PART, REPLY, TELL, USE } from "./entries.ts";
+import {
+  END_OF_SWEEP,
+  END_OF_TURN,
+  FORGET,
+  KEEP,
+  NO_CALL,
+  NO_PAYLOAD,
+  OPERATIONS,
+  PART,
+  REPLY,
+  ROUND,
+  TELL,
+  USE,
+} from "./entries.ts";
 import { encodeOutcome, type Entry, type EntryWriter } from "./entries.ts";
 import type { NativeWork, Task } from "./nativeWork.ts";
 import type { CallPart } from "./spanningCalls.ts";
+import type { RoundPosition } from "./sweepRuns.ts";
 
 export interface WorkerEndOptions {
   readonly description: PlainDescription;
@@ -46,6 +60,8 @@ export class WorkerEnd {
   #resumed: Task[] = [];
   #hasReplied = false;
   #requested = 0;
+  /** The round of a sweep that has not sent anything yet. */
+  #round: RoundPosition | undefined;
 
   constructor(options: WorkerEndOptions) {
     const { description, links, main } = options;
@@ -99,6 +115,12 @@ export class WorkerEnd {
     this.#resumed.push(task);
   }
 
+  /** Begins a round of a sweep, or ends the sweep. */
+  markRound(position: RoundPosition | undefined): void {
+    if (position === undefined) this.#append(END_OF_SWEEP, 0, NO_CALL, NO_PAYLOAD);
+    else this.#round = position;
+  }
+
   sendPart(part: CallPart): void {
     const payload = encodePayload(part);
     this.#options.links.writerTo(0).append(PART, 0, NO_CALL, encodedOf(payload));
@@ -135,6 +157,9 @@ export class WorkerEnd {
   }
 
   #append(kind: number, index: number, call: number, payload: Encoded, number?: number, target?: number): void {
+    const round = this.#round;
+    this.#round = undefined;
+    if (round !== undefined) this.#append(ROUND, round[0], NO_CALL, NO_PAYLOAD, round[1], round[2]);
     this.#writer.append(kind, index, call, payload, number, target);
     this.#options.links.count(payload.end - payload.start + payload.block.attachedBytes);
     this.#options.wake();

@@ -185,7 +185,7 @@ export const SPANNING: Cases = {
       @Ask() all() { const out: string[] = []; for (const [id, room] of this.rooms) if (room.moves) out.push(id); return out; }`,
   },
   "a sum over instances": {
-    expected: "RVN302",
+    expected: "id, (gather rooms entries)",
     module: ROOM,
     members: `${ROOMS} @Ask() total(): number { let sum = 0; for (const room of this.rooms.values()) sum += room.moves; return sum; }`,
   },
@@ -267,7 +267,7 @@ export const SPANNING: Cases = {
     members: withBody("const now = Date.now(); return [...this.counts.values()].filter((due) => due > now);"),
   },
   "a count of the entries that refer to a constant": {
-    expected: "RVN302",
+    expected: "id, (each sum)",
     module: PLANS,
     members: `${USERS} @Ask() count() { return [...this.users.values()].filter(({ plan }) => plan === PLANS.pro).length; }`,
   },

@@ -31,6 +31,8 @@ function printKey(term: string | KeyTerm): string {
 
 function printRoute(route: PlainRoute): string {
   if (route.kind === "key") return printKey(route.key) + (route.segment ? ` split by ${route.segment.separator}` : "");
+  if (route.kind === "each")
+    return `(${["each", route.split && printKey(route.split.key), route.result, route.isOrdered && "ordered"].filter(Boolean).join(" ")})`;
   if (route.kind !== "gather") return `(${route.kind})`;
   const named = Object.values(route.only ?? {}).flatMap((keys) => keys.map((key) => `[${printKey(key)}]`));
   return `(gather ${[...Object.entries(route.fields).flat(), ...named].join(" ")})`;

@@ -2,10 +2,19 @@
  * Connects modules to the host that runs them. Riven's loaders make a module read `Promise`, the timers, the clock and
  * the random sources from {@link ambient}, at each use. Outside an activation it supplies Node's own.
  */
+import type { CallerSite } from "./callerFile.ts";
 import type { Content, LoadedModules } from "./constants.ts";
 
 /** A function that `pure` or `injective` has returned. */
 export type PureFunction = (...operands: never) => unknown;
+
+/** One call of `pure` or `injective`. */
+export interface DeclaredPure {
+  readonly declared: PureFunction;
+  /** The function that the author has written. */
+  readonly body: PureFunction;
+  readonly site: CallerSite;
+}
 
 /** Returns the result of a pure call, which `compute` makes. */
 export type CallPure = (declared: PureFunction, operands: readonly unknown[], compute: () => unknown) => unknown;
@@ -43,6 +52,10 @@ export interface Ambient {
   callPure?: CallPure | undefined;
   /** Answers the pure calls that no host answers. Present once a function has been given to the workers. */
   callPureInPlace?: CallPure;
+  /** Present on a worker thread. It surrounds each pure call that is computed there. */
+  auditPure?: CallPure;
+  /** The pure functions that have been declared outside hosted code. */
+  pureFunctions?: DeclaredPure[];
   /** Present while a node is being constructed. */
   binding?: object | undefined;
   /** True while no call may reach the object behind a sink. */

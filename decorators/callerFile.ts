@@ -1,6 +1,15 @@
 /** The part of V8's description of a stack frame that is needed here. */
 interface CallSite {
   getFileName(): string | null | undefined;
+  getLineNumber(): number | null;
+  getColumnNumber(): number | null;
+}
+
+/** A position in the code that Node has loaded, counted from 1. */
+export interface CallerSite {
+  readonly module: string;
+  readonly line: number;
+  readonly column: number;
 }
 
 /**
@@ -11,6 +20,11 @@ interface CallSite {
  * @returns undefined on an engine other than V8.
  */
 export function callerFile(callee: (...args: never[]) => unknown): string | undefined {
+  return callerSite(callee)?.module;
+}
+
+/** Like {@link callerFile}, with the position of the call. */
+export function callerSite(callee: (...args: never[]) => unknown): CallerSite | undefined {
   const settings = { prepareStackTrace: (_: unknown, sites: unknown) => sites, stackTraceLimit: 1 };
   const saved = Object.keys(settings).map((name) => [name, Reflect.get(Error, name) as unknown] as const);
   const holder: { stack?: unknown } = {};
@@ -21,7 +35,9 @@ export function callerFile(callee: (...args: never[]) => unknown): string | unde
       callee,
     );
     const [site] = Array.isArray(holder.stack) ? (holder.stack as CallSite[]) : [];
-    return site?.getFileName() ?? undefined;
+    const module = site?.getFileName() ?? undefined;
+    if (site === undefined || module === undefined) return undefined;
+    return { module, line: site.getLineNumber() ?? 0, column: site.getColumnNumber() ?? 0 };
   } finally {
     for (const [name, value] of saved) Reflect.set(Error, name, value);
   }

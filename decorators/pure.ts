@@ -1,4 +1,5 @@
 import { ambient } from "./ambient.ts";
+import { callerSite } from "./callerFile.ts";
 
 /**
  * Declares the assumption that `fn` is deterministic, has no side effects, and ends for every argument of its type. Use
@@ -15,11 +16,24 @@ import { ambient } from "./ambient.ts";
  * ```
  */
 export function pure<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
+  return declare(fn, pure);
+}
+
+/** The list lets the application's thread find the function whose call a worker has sampled. Code may declare any number. */
+const MOST_LISTED = 1000;
+
+/** @param entry The function that the author has called. */
+function declare<A extends readonly unknown[], B>(fn: (...args: A) => B, entry: typeof pure): (...args: A) => B {
   function declared(this: unknown, ...args: A): B {
-    const callPure = ambient.callPure ?? ambient.callPureInPlace;
-    if (callPure === undefined) return Reflect.apply(fn, this, args);
-    return callPure(declared, args, () => Reflect.apply(fn, this, args)) as B;
+    const { auditPure, callPure = ambient.callPureInPlace } = ambient;
+    if (callPure === undefined && auditPure === undefined) return Reflect.apply(fn, this, args);
+    const compute = (): B => Reflect.apply(fn, this, args);
+    if (callPure === undefined) return auditPure?.(declared, args, compute) as B;
+    return callPure(declared, args, auditPure === undefined ? compute : () => auditPure(declared, args, compute)) as B;
   }
+  const listed = (ambient.pureFunctions ??= []);
+  const site = ambient.scope === globalThis && listed.length < MOST_LISTED ? callerSite(entry) : undefined;
+  if (site !== undefined) listed.push({ declared, body: fn, site });
   return Object.defineProperties(declared, { name: { value: fn.name }, length: { value: fn.length } });
 }
 
@@ -36,7 +50,7 @@ export function pure<A extends readonly unknown[], B>(fn: (...args: A) => B): (.
  * ```
  */
 export function injective<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
-  return pure(fn);
+  return declare(fn, injective);
 }
 
 /**

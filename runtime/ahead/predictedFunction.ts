@@ -3,17 +3,12 @@
  * description as the predicted ones, so that a wrong prediction costs time and nothing else.
  */
 import { isPromise } from "node:util/types";
+import { AUDIT_INTERVAL, AuditSchedule } from "./auditSchedule.ts";
 import { describeValues } from "./describeValues.ts";
 import type { Pool, PoolComponent, PoolTask } from "./pool.ts";
 import { now } from "./realTime.ts";
 import type { PureStatistics } from "./statistics.ts";
 import { decodeResult, encodeOperands, sizeOfAnswer, type PoolAnswer } from "./workerProtocol.ts";
-
-/** The audit recomputes this many first results, and later one in {@link AUDIT_INTERVAL}. */
-const FIRST_AUDITS = 4;
-/** A package that only the application has configured may answer `false` to everything, so that confirms little. */
-const WEIGHT_OF_FALSE = 1 / 16;
-const AUDIT_INTERVAL = 256;
 
 /** A worker may take this long for a call, twice as long after each that was ended, or a multiple of the longest in place. */
 const PATIENCE_MILLISECONDS = 2000;
@@ -66,7 +61,7 @@ export class PredictedFunction implements PureStatistics {
   /** In the order of their release, with their size at that time. */
   readonly #unclaimed = new Map<Job, number>();
   #unclaimedSize = 0;
-  #confirmed = 0;
+  readonly #audits = new AuditSchedule();
   #endedWorkers = 0;
   #longest = 0;
   #wasWithheld = false;
@@ -125,7 +120,7 @@ export class PredictedFunction implements PureStatistics {
   call(operands: readonly unknown[], compute: () => unknown): unknown {
     const result = this.take(operands);
     if (result === undefined) return this.#computeTimed(compute);
-    if (this.#confirmed < FIRST_AUDITS || this.hits % AUDIT_INTERVAL === 0) return this.#audit(result.value, compute);
+    if (this.#audits.isDue(this.hits)) return this.#audit(result.value, compute);
     return result.isAsync ? Promise.resolve(result.value) : result.value;
   }
 
@@ -173,13 +168,13 @@ export class PredictedFunction implements PureStatistics {
 
   /** Returns the result of a call in place, and compares the worker's with it. */
   #audit(predicted: unknown, compute: () => unknown): unknown {
-    const isFirst = this.#confirmed < FIRST_AUDITS;
+    const isFirst = this.#audits.isEarly;
     const compare = (computed: unknown): unknown => {
       const objects = new Set<object>();
       if (describeValues([computed], objects) !== describeValues([predicted]))
         this.distrust("a worker has computed another result");
       else if (isFirst && !this.isAsync && objects.size > 0) this.#requireUnshared(compute(), objects);
-      this.#confirmed += computed === false ? WEIGHT_OF_FALSE : 1;
+      this.#audits.confirm(computed);
       return computed;
     };
     const fail = (error: unknown): never => {

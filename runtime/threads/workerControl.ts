@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
+import { ambient } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeRole } from "../../decorators/markers.ts";
 import { lookaheadSourceOf } from "../host/interfaces/lookahead.ts";
@@ -12,6 +13,7 @@ import type { Log } from "../wire/log.ts";
 import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { forwardOutput } from "./consoleOutput.ts";
+import { PureSampler } from "./pureAudit.ts";
 import { cacheStacks } from "./stackCache.ts";
 import type { Answers, CommonData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
@@ -29,6 +31,11 @@ export class WorkerControl<System extends CommonData> {
   constructor() {
     takeThread("worker");
     cacheStacks();
+    ambient.auditPure = new PureSampler({
+      send: (sample) => this.#report({ kind: "sample", sample }),
+      fail: (reason) => this.#report({ kind: "failure", reason }),
+      log: this.log,
+    }).call;
     for (const bytes of this.setup.system.buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
     const { ports, backlogs, thread } = this.setup;
     forwardOutput(new Backlogs(ports.length, backlogs).consoleOf(thread), (output) => this.#report(output));

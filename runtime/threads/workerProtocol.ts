@@ -5,6 +5,7 @@ import type { LogReports } from "../parts/durable/durability/inspectData.ts";
 import type { StartingValue } from "../state/constants/digests.ts";
 import type { Members } from "../system/layOut.ts";
 import type { ConsoleOutput } from "./consoleOutput.ts";
+import type { PureSample } from "./pureAudit.ts";
 
 /** The data that each worker gets of a system, or of a plain service. */
 export interface CommonData {
@@ -80,4 +81,6 @@ export type WorkerReport =
   | ConsoleOutput
   | { readonly kind: "log"; readonly line: string; readonly level: "info" | undefined }
   | { readonly kind: "method"; readonly method: string }
+  | { readonly kind: "sample"; readonly sample: PureSample }
+  | { readonly kind: "failure"; readonly reason: string }
   | { readonly kind: "done"; readonly answer: Answers[WorkerCommand] };

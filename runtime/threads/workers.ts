@@ -10,6 +10,7 @@ import { Backlogs } from "./backlogs.ts";
 import { printOutput } from "./consoleOutput.ts";
 import { environmentOfThread } from "./environment.ts";
 import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
+import { PureAuditor } from "./pureAudit.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" | "data" | "backlogs" | "causes"> {
@@ -60,6 +61,7 @@ export class Workers {
       onFailed(this.terminate().then(() => error));
     };
     this.ports = mesh[count] ?? [];
+    const auditor = new PureAuditor();
     this.#workers = mesh.slice(0, count).map((ports, thread) => {
       const activity = new Activity(`Thread ${String(thread + 1)} of ${shared.system.name}`);
       const { port1: reports, port2 } = new MessageChannel();
@@ -71,6 +73,8 @@ export class Workers {
         if (report.kind === "output") printOutput(printed, report);
         if (report.kind === "log") log(report.line, ...(report.level === undefined ? [] : [report.level]));
         if (report.kind === "method") activity.learn(report.method);
+        if (report.kind === "sample" && this.#ending === undefined) auditor.check(report.sample);
+        if (report.kind === "failure") this.#fail(report.reason);
         if (report.kind === "done") waiting.shift()?.(report.answer);
       };
       reports.on("message", onReport).unref();

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/deeds/services.ts",
     "folder": "test/runtime/threads/deeds/rewritten",
-    "digest": "0beda8b9c565e914",
+    "digest": "9648c7e28715b264",
     "parts": ["timers", "async", "membrane", "durable"]
   },
   "roles": {
@@ -132,4 +132,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum 4d5a1608
+// riven checksum db0f2109

@@ -1,0 +1,21 @@
+import { Ask, pure, Service } from "riven";
+import { z } from "zod";
+
+export const complain = pure(async (text: string): Promise<readonly string[]> => {
+  const { error } = await z.string().min(3).safeParseAsync(text);
+  return error?.issues.map(({ message }) => message) ?? [];
+});
+
+/** It stands for a package's function with a random salt, which no analysis reads. */
+const salt = pure((): string => z.core.util.randomString(20));
+
+@Service()
+export class Surveys {
+  @Ask() async submit(text: string): Promise<readonly string[]> {
+    return await complain(text);
+  }
+
+  @Ask() draw(): string {
+    return salt();
+  }
+}

@@ -1,5 +1,5 @@
 /**
- * Refuses the statements by which an application configures a package that its worker threads use (RVN460). Each thread
+ * Refuses the statements by which an application configures a package that its worker threads use (RVN460 and RVN463). Each thread
  * has its own copy of the package, so after
  *
  *     Decimal.set({ precision: 1 }); // in main.ts
@@ -8,7 +8,7 @@
  * threads load, and so is ordinary use, such as `new Decimal(price).times(2)`.
  */
 import { posix } from "node:path";
-import type { ts } from "ts-morph";
+import { ts } from "ts-morph";
 import { installedFolder } from "../../loader/folderWith.ts";
 import { dependenciesOf, readPackage } from "../../loader/packageOf.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
@@ -21,9 +21,11 @@ import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { importersOf, openModules, textOf } from "./applicationModules.ts";
-import { findSettings } from "./findSettings.ts";
+import { findSettings, type Setting } from "./findSettings.ts";
 import { installedWith } from "./installedWith.ts";
 import { ofImport } from "./origins.ts";
+
+const OWN_COPY = "each thread has its own copy of the package, and would compute without";
 
 const ESCAPE_HELP =
   "import the package where it is used. If nothing configures it through this value, return it from a `pure` function.";
@@ -44,21 +46,33 @@ export function checkPackageSettings(open: OpenProject): readonly Diagnostic[] {
     const bases = dependenciesOf(readPackage(installedFolder(name, importer)));
     return installed.has(name) || (bases.length > 0 && bases.every((base) => installed.has(base)));
   };
-  return findSettings(openModules(open, application, readsTypes), new Set(threads)).map(({ node, origin, escapes }) =>
-    createDiagnostic(
-      "RVN460",
-      escapes
-        ? `the application passes \`${origin.package}\` on, which its threads use`
-        : `only the application configures \`${origin.package}\`, which its threads use`,
-      spanOf(node, open.root),
+  const settings = findSettings(openModules(open, application, readsTypes), new Set(threads));
+  return settings.map((setting) => diagnose(setting, open.root));
+}
+
+function diagnose({ node, package: name, kind, holder }: Setting, root: string): Diagnostic {
+  const span = spanOf(node, root);
+  if (holder !== undefined) {
+    const declared = ts.getNameOfDeclaration(holder as ts.Declaration) ?? holder;
+    return createDiagnostic(
+      "RVN463",
+      `the application may change an object of \`${name}\` that its threads use`,
+      span,
       {
-        scenario: [
-          `each thread has its own copy of the package, and would compute without ${escapes ? "a setting that is made through this value" : "this setting"}.`,
-        ],
-        ...(escapes && { label: "the check cannot follow this value", help: ESCAPE_HELP }),
+        related: [{ message: "each thread creates its own", span: spanOf(declared, root) }],
+        scenario: ["the threads would compute without a setting that is made here."],
       },
-    ),
-  );
+    );
+  }
+  if (kind === "escape")
+    return createDiagnostic("RVN460", `the application passes \`${name}\` on, which its threads use`, span, {
+      label: "the check cannot follow this value",
+      scenario: [`${OWN_COPY} a setting that is made through this value.`],
+      help: ESCAPE_HELP,
+    });
+  return createDiagnostic("RVN460", `only the application configures \`${name}\`, which its threads use`, span, {
+    scenario: [`${OWN_COPY} this setting.`],
+  });
 }
 
 /** Lists the packages that the roles' modules import, each with the importer's folder. Without any, the application is not read. */

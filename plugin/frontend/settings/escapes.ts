@@ -16,23 +16,30 @@ const TESTS: ReadonlySet<ts.SyntaxKind> = new Set([
   ...[Kind.EqualsEqualsToken, Kind.ExclamationEqualsToken],
 ]);
 
+const TESTERS: ReadonlySet<ts.SyntaxKind> = new Set([
+  ...[Kind.TypeOfExpression, Kind.VoidExpression, Kind.PrefixUnaryExpression, Kind.IfStatement],
+]);
+
 /** The parents that use a value up, or give it a name that `originOf` follows. */
 const CONSUMERS: ReadonlySet<ts.SyntaxKind> = new Set([
-  ...[Kind.TypeOfExpression, Kind.VoidExpression, Kind.PrefixUnaryExpression, Kind.IfStatement, Kind.Decorator],
+  Kind.Decorator,
   ...[Kind.VariableDeclaration, Kind.ExportAssignment, Kind.ImportEqualsDeclaration, Kind.ExpressionWithTypeArguments],
   ...[Kind.JsxOpeningElement, Kind.JsxClosingElement, Kind.JsxSelfClosingElement],
 ]);
 
+export function isTested({ parent }: ts.Node): boolean {
+  return ts.isBinaryExpression(parent) ? TESTS.has(parent.operatorToken.kind) : TESTERS.has(parent.kind);
+}
+
 export function staysTraceable(node: ts.Node): boolean {
   const user = userOf(node);
   const { parent } = user;
-  const isUsed = isAccess(parent) || callOf(user) !== undefined;
+  const isUsed = isAccess(parent) || callOf(user) !== undefined || isTested(user);
   if (isUsed || CONSUMERS.has(parent.kind) || isDropped(user)) return true;
   if (ts.isNewExpression(parent)) return parent.expression === user;
   if (ts.isBindingElement(parent)) return parent.initializer !== user;
-  if (!ts.isBinaryExpression(parent)) return false;
   // An assignment to a member is a setting already.
-  return TESTS.has(parent.operatorToken.kind) || (parent.left === user && isAssigned(user));
+  return ts.isBinaryExpression(parent) && parent.left === user && isAssigned(user);
 }
 
 /** Does not hold for `Big.DP`, which is a primitive, or for `format` in `dates.map(format)`, which only computes. */

@@ -1,31 +1,31 @@
 /**
- * Compares the code of an application with that of its threads. A value is shared if the threads' code uses a copy of it:
- * a package, or an object that one has made at the top of their modules, such as `const markdown = new MarkdownIt()`.
+ * Compares the code of an application with that of its threads. A package is shared if the threads' code uses a copy of
+ * it. For the objects that a package has made, see packageObjects.ts.
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { isAccess, writtenBy } from "../desugar/nodes.ts";
+import { hasModifier, isAccess, writtenBy } from "../desugar/nodes.ts";
 import { isReference, isWrapper } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { childrenOf, nodesIn } from "../syntax/walk.ts";
 import { canConfigure, staysTraceable } from "./escapes.ts";
 import { installedWith } from "./installedWith.ts";
 import { isDropped, isSetting } from "./isSetting.ts";
-import { declarationOf, ofImport, originOf, type Origin } from "./origins.ts";
+import { declarationOf, ofImport, originOf, packageDeclaring, type Origin } from "./origins.ts";
+import { findMisuse, holderNamedBy, packageObjectsAmong } from "./packageObjects.ts";
 
 type NodeTest = (node: ts.Node) => boolean;
 
-interface Shared {
-  readonly packages: ReadonlySet<string>;
-  /** The calls that have made the objects. */
-  readonly objects: ReadonlySet<ts.Node>;
-}
+/** The names of the packages that the threads use. */
+type Shared = ReadonlySet<string>;
 
 export interface Setting {
   readonly node: ts.Node;
-  readonly origin: Origin;
-  /** The node only hands the package to code that may configure it. */
-  readonly escapes: boolean;
+  readonly package: string;
+  /** The node configures the package, hands it to code that may do so, or does either with one of the threads' objects. */
+  readonly kind: "setting" | "escape" | "object";
+  /** The declaration that holds such an object. */
+  readonly holder?: ts.Node;
 }
 
 /** Lists the settings that only the application makes. */
@@ -58,13 +58,13 @@ export function findSettings(program: ts.Program, threads: ReadonlySet<string>):
     return marked && ts.getDecorators(marked) !== undefined;
   };
   const handlers = ofThreads.filter((node) => isHandler(node) || isPure(node));
-  const operationOf = (node: ts.Node): string | undefined =>
-    ts.isCallExpression(node) && sharedOrigin(program, shared, node.expression)
-      ? nameOperation(program, node)
-      : undefined;
-  const operations = new Set(
-    codeOf(program, handlers, matters, isFunctionOfThreads, membersOf).flatMap((node) => operationOf(node) ?? []),
-  );
+  const calls = codeOf(program, handlers, matters, isFunctionOfThreads, membersOf).filter(ts.isCallExpression);
+  let operations: ReadonlySet<string> | undefined;
+  const isOperation = (node: ts.Node): boolean => {
+    if (!ts.isCallExpression(node)) return false;
+    operations ??= new Set(calls.map((call) => nameOperation(program, call)));
+    return operations.has(nameOperation(program, node));
+  };
   const loading = ofThreads.filter((node) => !isInFunction(node) && isAction(node));
   const repeated = new Set(loading.map((node) => meaningOf(program, node)));
   const isRepeated: NodeTest = (node) => isAction(node) && repeated.has(meaningOf(program, node));
@@ -73,9 +73,9 @@ export function findSettings(program: ts.Program, threads: ReadonlySet<string>):
   const isHandlerOfThreads: NodeTest = (node) => isOfThreads(node) && isHandler(node);
   const isOwn: NodeTest = (node) => !isPure(node) && !isLink(node) && !isHandlerOfThreads(node);
   const code = codeOf(program, application, isOwn, isFunctionOfThreads, membersOf);
-  const settings = code.flatMap((node) => {
-    const origin = operations.has(operationOf(node) ?? "") ? undefined : configuredBy(program, shared, node);
-    return origin === undefined || isRepeated(node) ? [] : [{ node, origin, escapes: false }];
+  const settings = code.flatMap((node): readonly Setting[] => {
+    const origin = configuredBy(program, shared, node, isOperation);
+    return origin === undefined || isRepeated(node) ? [] : [{ node, package: origin.package, kind: "setting" }];
   });
   // The application may also find a package in a constant of the threads, such as `{ Decimal }`.
   const constants = new Set(
@@ -87,12 +87,36 @@ export function findSettings(program: ts.Program, threads: ReadonlySet<string>):
   const held = [...constants].flatMap((constant) =>
     nodesIn(constant, (node) => matters(node) && isOwn(node) && !ts.isFunctionLike(node)),
   );
-  const escapes = [...new Set([...code, ...held])].flatMap((node) => {
+  const reached = [...new Set([...code, ...held])];
+  const isRepeatedAround: NodeTest = (node) => !isOfThreads(node) && ts.findAncestor(node, isRepeated) !== undefined;
+  const escapes = reached.flatMap((node): readonly Setting[] => {
     const origin = escapedBy(program, shared, node);
-    if (origin === undefined) return [];
-    return !isOfThreads(node) && ts.findAncestor(node, isRepeated) ? [] : [{ node, origin, escapes: true }];
+    return origin === undefined || isRepeatedAround(node) ? [] : [{ node, package: origin.package, kind: "escape" }];
   });
-  return [...settings, ...escapes];
+
+  // No result depends on a logger.
+  const isLogging: NodeTest = (node) =>
+    ts.isCallExpression(node) && isDropped(node) && originOf(program, node.expression)?.madeBy !== undefined;
+  const used = codeOf(program, runsLater, (node) => matters(node) && !isLogging(node), isOfThreads);
+  const objects = packageObjectsAmong(program, used.filter(isTopLevel));
+  const inApplication = new Set(code);
+  const misuses = (objects.size === 0 ? [] : reached).flatMap((mention): readonly Setting[] => {
+    const holder = holderNamedBy(program, objects, mention);
+    const node = holder && findMisuse(program.getTypeChecker(), mention, isOperation);
+    // The threads also run the calls in a constant.
+    const isLoading = node !== undefined && isAction(node) && !inApplication.has(node);
+    if (holder === undefined || node === undefined) return [];
+    return isLoading || isRepeatedAround(node)
+      ? []
+      : [{ node, package: objects.get(holder) ?? "", kind: "object", holder }];
+  });
+  return [...settings, ...escapes, ...misuses];
+}
+
+/** Tests for code outside all functions and roles, which each thread runs when it loads the module. */
+function isTopLevel(node: ts.Node): boolean {
+  const isOfRole = ts.isPropertyDeclaration(node) && ts.getDecorators(node.parent) !== undefined;
+  return !isInFunction(node) && (!isOfRole || hasModifier(node, ts.SyntaxKind.StaticKeyword));
 }
 
 function isAction(node: ts.Node): boolean {
@@ -140,52 +164,36 @@ function resolverOfMembers(program: ts.Program, members: readonly ts.NamedDeclar
 
 function sharedBy(program: ts.Program, code: readonly ts.Node[]): Shared {
   const importers = new Map<string, string>();
-  const objects = new Set<ts.Node>();
   for (const name of code.filter(ts.isIdentifier)) {
     const origin = originOf(program, name);
     if (origin === undefined || origin.package === RIVEN) continue;
     importers.set(origin.package, posix.dirname(name.getSourceFile().fileName));
-    if (origin.madeBy !== undefined && !isInFunction(origin.madeBy)) objects.add(origin.madeBy);
   }
-  const packages = new Set([...importers].flatMap(([name, importer]) => installedWith(name, importer)));
-  return { packages, objects };
+  return new Set([...importers].flatMap(([name, importer]) => installedWith(name, importer)));
 }
 
 function sharedOrigin(program: ts.Program, shared: Shared, node: ts.Node | undefined): Origin | undefined {
   if (node === undefined) return undefined;
   const origin = originOf(program, node);
-  if (origin === undefined) return undefined;
-  if (origin.madeBy !== undefined) return shared.objects.has(origin.madeBy) ? origin : undefined;
-  if (shared.packages.has(origin.package)) return origin;
+  if (origin === undefined || origin.madeBy !== undefined) return undefined;
+  if (shared.has(origin.package)) return origin;
   if (isAccess(node)) return sharedOrigin(program, shared, node.expression);
   // A plugin such as `moment-timezone` exports the package that it extends.
-  const path = declarationOf(program, node)?.getSourceFile().fileName ?? "";
-  const declaring = /.*\/node_modules\/(?:@types\/)?((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? "";
-  return shared.packages.has(declaring) ? { ...origin, package: declaring } : undefined;
+  const declaring = packageDeclaring(declarationOf(program, node)) ?? "";
+  return shared.has(declaring) ? { ...origin, package: declaring } : undefined;
 }
 
 /** Returns the origin of the shared value that a node changes. */
-function configuredBy(program: ts.Program, shared: Shared, node: ts.Node): Origin | undefined {
+function configuredBy(program: ts.Program, shared: Shared, node: ts.Node, isOperation: NodeTest): Origin | undefined {
   if (ts.isImportDeclaration(node)) {
     const origin = node.importClause === undefined ? ofImport(program, node.moduleSpecifier) : undefined;
-    return shared.packages.has(origin?.package ?? "") ? origin : undefined;
+    return shared.has(origin?.package ?? "") ? origin : undefined;
   }
   const target = writtenBy(node);
   if (target !== undefined) return isAccess(target) ? sharedOrigin(program, shared, target.expression) : undefined;
   if (!ts.isCallExpression(node)) return undefined;
   const called = sharedOrigin(program, shared, node.expression);
-  if (called !== undefined) return isSetting(program.getTypeChecker(), node, called) ? called : undefined;
-  const passed = isDropped(node) ? sharedOrigin(program, shared, node.arguments[0]) : undefined;
-  return passed?.madeBy !== undefined && changesArgument(program, node) ? passed : undefined;
-}
-
-/** Holds for `addFormats(ajv)` and `Object.assign(markdown.options, settings)`, but not for `app.use(schema)`. */
-function changesArgument(program: ts.Program, call: ts.CallExpression): boolean {
-  const checker = program.getTypeChecker();
-  const callee = originOf(program, call.expression);
-  if (callee !== undefined) return callee.madeBy === undefined && isSetting(checker, call, callee);
-  const owner = isAccess(call.expression) ? checker.getSymbolAtLocation(call.expression.expression) : undefined;
-  return owner === checker.resolveName("Object", undefined, ts.SymbolFlags.Value, false);
+  return called && !isOperation(node) && isSetting(program.getTypeChecker(), node, called) ? called : undefined;
 }
 
 /** Returns the origin of a package's own object, if it flows to where {@link originOf} cannot trace it. */
@@ -193,7 +201,7 @@ function escapedBy(program: ts.Program, shared: Shared, node: ts.Node): Origin |
   const isValue = ts.isIdentifier(node) || isAccess(node) || ts.isCallExpression(node);
   if (!isValue || staysTraceable(node)) return undefined;
   const origin = sharedOrigin(program, shared, node);
-  if (origin === undefined || origin.madeBy !== undefined) return undefined;
+  if (origin === undefined) return undefined;
   // The package's own call is checked as a whole: `format(date, { locale: de })` changes no setting.
   const call = ts.findAncestor(node.parent, (outer) => !isData(outer));
   if (call && ts.isCallOrNewExpression(call) && sharedOrigin(program, shared, call.expression)) return undefined;

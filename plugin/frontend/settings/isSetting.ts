@@ -4,42 +4,34 @@
  *
  *     setDefaultOptions({ locale });             // a setting: the result is dropped
  *     const name = dayjs.locale("de");           // a setting: its code assigns a variable of the package
- *     markdown.disable("link");                  // a setting: it returns its receiver, or nothing
- *     schema.parse(input);                       // an operation: an object answers with a value
  *     merge(target, defaults);                   // an operation: the type of the result is that of an argument
  *     const name = dayjs.locale();               // an operation: a getter omits the setter's argument
  */
 import { ts } from "ts-morph";
-import { isAccess, userOf } from "../desugar/nodes.ts";
+import { userOf } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
 import { changesState } from "./changesState.ts";
 import type { Origin } from "./origins.ts";
 
 export function isSetting(checker: ts.TypeChecker, call: ts.CallExpression, called: Origin): boolean {
-  const { madeBy } = called;
   // With `void`, the author vouches for a call.
   if (ts.isVoidExpression(userOf(call).parent)) return false;
   const signature = checker.getResolvedSignature(call);
   const declaration = signature?.declaration;
   if (signature === undefined || declaration === undefined || ts.isJSDocSignature(declaration))
-    return isDropped(call) || (madeBy === undefined && changesState(called));
+    return isDropped(call) || changesState(called);
   if (checker.getTypePredicateOfSignature(signature) !== undefined || returnsArgument(checker, declaration))
     return false;
   if (reportsThroughCallback(checker, call)) return false;
   const result = checker.getReturnTypeOfSignature(signature);
-  const receiver = isAccess(call.expression) ? checker.getTypeAtLocation(call.expression.expression) : undefined;
-  const isChained = receiver !== undefined && isSameKind(checker, result, receiver);
   if (((checker.getAwaitedType(result) ?? result).flags & ts.TypeFlags.Void) !== 0) return true;
-  if (isDropped(call)) return madeBy === undefined || isChained;
+  if (isDropped(call)) return true;
   const overloads = checker.getTypeAtLocation(call.expression).getCallSignatures();
   if (call.arguments.length === 0 && overloads.some(({ parameters }) => parameters.length > 0)) return false;
   // A factory such as `moment.utc(text)`, or a generic function such as `_.sumBy(list, key)`, reaches its package's caches.
   const entersCallees =
     declaration.typeParameters === undefined && !hasMethods(checker.getAwaitedType(result) ?? result);
-  if (madeBy === undefined) return changesState(called, { entersCallees });
-  // What a factory makes, such as a schema, is usually immutable, and its methods return changed copies.
-  const needsArgument = declaration.parameters.some((parameter) => !checker.isOptionalParameter(parameter));
-  return needsArgument && ts.isNewExpression(madeBy) && declaration.type?.kind === ts.SyntaxKind.ThisType;
+  return changesState(called, { entersCallees });
 }
 
 function hasMethods(type: ts.Type): boolean {
@@ -53,13 +45,6 @@ function reportsThroughCallback(checker: ts.TypeChecker, { arguments: passed }: 
   const [callback] = (last && checker.getContextualType(last)?.getNonNullableType().getCallSignatures()) ?? [];
   const first = callback?.parameters[0];
   return first !== undefined && checker.getTypeOfSymbol(first).getNonNullableType().getProperty("stack") !== undefined;
-}
-
-/** Admits a base class, and other type arguments. A class is not of the kind of its instances, but has their symbol. */
-function isSameKind(checker: ts.TypeChecker, result: ts.Type, receiver: ts.Type): boolean {
-  if (result === receiver || (result.isClass() && checker.isTypeAssignableTo(receiver, result))) return true;
-  if (receiver.getConstructSignatures().length > 0) return false;
-  return result.getSymbol() !== undefined && result.getSymbol() === receiver.getSymbol();
 }
 
 export function isDropped(node: ts.Node): boolean {

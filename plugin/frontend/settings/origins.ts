@@ -4,6 +4,7 @@ import { projectFile } from "../desugar/modules.ts";
 import { isAccess, isDynamicImport } from "../desugar/nodes.ts";
 import { packageNamedBy, specifierAround } from "../inPlace/foreignNames.ts";
 import { resolveAlias } from "../syntax/declarationOf.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isReference, isWrapper, referencedSymbol } from "../syntax/references.ts";
 
 export interface Origin {
@@ -67,6 +68,12 @@ function ofSymbol(
 
 function member(owner: Origin | undefined, name: string): Origin | undefined {
   return owner === undefined || name === "default" ? owner : { ...owner, path: [...owner.path, name] };
+}
+
+/** Names the installed package whose types hold a declaration. */
+export function packageDeclaring(declaration: ts.Node | undefined): string | undefined {
+  if (declaration === undefined || isOfStandardLibrary(declaration)) return undefined;
+  return /.*\/node_modules\/(?:@types\/)?((?:@[^/]+\/)?[^/]+)/.exec(declaration.getSourceFile().fileName)?.[1];
 }
 
 /** Finds the value that a name stands for, behind any imports. */

@@ -46,7 +46,7 @@ const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependenc
   "tiny-invariant": ["export default function invariant(condition: unknown): asserts condition;"],
   picocolors: ["declare const pc: { green(text: string): string; red(text: string): string }; export default pc;"],
   zod: [
-    `interface Schema { parse(input: unknown): string; safeParse(input: unknown): { success: boolean }; refine(test: () => boolean): this }
+    `interface Schema { "~standard": object; parse(input: unknown): string; safeParse(input: unknown): { success: boolean }; refine(test: () => boolean): this }
      export const z: { string(): Schema; discriminatedUnion(key: string, of: Schema[]): Schema; config(to?: object): object };`,
   ],
   pino: [
@@ -92,6 +92,12 @@ const SHARED = `
   import Decimal from "decimal.js"; import MarkdownIt from "markdown-it"; import { pino } from "pino"; import { z } from "zod";
   export { default as Big } from "big.js";
   export const markdown = new MarkdownIt();
+  const make = (): MarkdownIt => new MarkdownIt();
+  export const made = make(), tools = { inline: new MarkdownIt() };
+  export const unused = new MarkdownIt();
+  export class Renderer { static common = new MarkdownIt(); }
+  export const ZERO = new Decimal("0");
+  export const getMarkdown = () => markdown;
   export const Form = z.string();
   export const base = pino();
   export const traced = pino();
@@ -108,7 +114,7 @@ const SERVICE = `
   import { Ask, pure, Service, sink } from "riven";
   import Decimal from "decimal.js"; import dayjs from "dayjs"; import { format } from "date-fns"; import { total } from "prices";
   import invariant from "tiny-invariant"; import { trim } from "lodash"; import pc from "picocolors"; import { sign } from "tokens";
-  import { show } from "meters"; import { base, Big, Form, markdown, traced } from "./shared.ts";
+  import { show } from "meters"; import { base, Big, Form, made, markdown, Renderer, tools, traced, ZERO } from "./shared.ts";
   dayjs.extend("utc");
   export const child = base.child({});
   export const log = sink(child);
@@ -116,7 +122,8 @@ const SERVICE = `
     invariant(text !== "");
     traced.debug(text);
     return [new Decimal(text), Big(text), dayjs(text), format(text), markdown.render(text), total(text), dayjs.locale(),
-      trim(text), sign(text), show(text), pc.red(text), Form.parse(text)].join();
+      trim(text), sign(text), show(text), pc.red(text), Form.parse(text), made.render(text), tools.inline.render(text),
+      Renderer.common.render(text), ZERO.plus(1)].join();
   });
   @Service() export class Prices {
     private readonly prices = new Map<string, string>();
@@ -137,10 +144,6 @@ const REFUSED = [
   ["dayjs", 'import dayjs from "dayjs"; Date.now() > 0 && dayjs.locale("de");'],
   ["dayjs", 'import "dayjs/locale/de";'],
   ["dayjs", 'import dayjs from "zones"; dayjs.tz.setDefault("UTC");'],
-  ["markdown-it", 'import { markdown } from "./shared.ts"; markdown.disable("link");'],
-  ["markdown-it", 'import { markdown } from "./shared.ts"; export default markdown.disable("link");'],
-  ["markdown-it", 'import * as shared from "./shared.ts"; shared.markdown.options.html = true;'],
-  ["markdown-it", 'import anchors from "anchors"; import { markdown } from "./shared.ts"; anchors(markdown);'],
   ["rounding", 'import rounding from "rounding"; rounding.mode = "up";'],
   ["zod", 'import { z } from "zod"; z.config({ jitless: true });'],
   ["zod", 'import { z } from "zod"; export const config = z.config({ jitless: true });'],
@@ -176,7 +179,25 @@ const ESCAPING = [
   ["dayjs", 'import dayjs from "dayjs"; export const names = ["de"].map(dayjs.locale);'],
 ] as const;
 
+const WITH_OBJECT = [
+  'markdown.disable("link");',
+  'export default markdown.disable("link");',
+  "shared.markdown.options.html = true;",
+  'import anchors from "anchors"; anchors(markdown);',
+  'function harden(it: typeof markdown) { it.disable("link"); } harden(markdown);',
+  "Object.assign(markdown.options, { html: false });",
+  "export const all = { markdown };",
+  'const alias = markdown; alias.disable("link");',
+  'const { markdown: alias } = shared; alias.disable("link");',
+  'shared.made.disable("link");',
+  'shared.tools.inline.disable("link");',
+  'shared.Renderer.common.disable("link");',
+].map((code) => `import * as shared from "./shared.ts"; import { markdown } from "./shared.ts"; ${code}`);
+
 const ACCEPTED = [
+  'import { markdown } from "./shared.ts"; console.log(markdown.render("a"), markdown.options.html); markdown.render("b");',
+  'import { ZERO } from "./shared.ts"; console.log(ZERO, ZERO.plus(1));',
+  'import { unused } from "./shared.ts"; unused.disable("link");',
   'import { Form } from "./shared.ts"; export const isValid = Form.safeParse("").success; Form.safeParse(""); Form.parse("");',
   'import { z } from "zod"; import { Form } from "./shared.ts"; export const Command = z.discriminatedUnion("type", [Form.refine(() => true)]);',
   'import Fastify from "fastify"; import { base, Form } from "./shared.ts"; const app = Fastify({ base }); app.use(Form); app.listen(80);',
@@ -218,7 +239,7 @@ const settingsIn = (diagnostics: readonly Diagnostic[], file: string): readonly 
   diagnostics.filter(({ span }) => span.file === file).map(({ code, message }) => `${code} ${message}`);
 
 describe("the settings of packages", () => {
-  const modules = [...[...REFUSED, ...ESCAPING].map(([, code]) => code), ...ACCEPTED];
+  const modules = [...[...REFUSED, ...ESCAPING].map(([, code]) => code), ...WITH_OBJECT, ...ACCEPTED];
   const pathOf = (code: string): string => `src/module${String(modules.indexOf(code))}.ts`;
   let root: string;
   let diagnostics: readonly Diagnostic[];
@@ -246,6 +267,12 @@ describe("the settings of packages", () => {
     ]);
   });
 
+  it.each(WITH_OBJECT)("keeps an object of the threads from %s", (code) => {
+    expect(settingsIn(diagnostics, pathOf(code))).toEqual([
+      "RVN463 the application may change an object of `markdown-it` that its threads use",
+    ]);
+  });
+
   it.each(ACCEPTED)("accepts %s", (code) => {
     expect(settingsIn(diagnostics, pathOf(code))).toEqual([]);
   });
@@ -263,8 +290,9 @@ it.each([
   "Money.digits = 2",
   "new Money(2)",
   "libraries.Decimal.set({})",
+  "getMarkdown()",
 ])("follows an editor's unsaved text into %s, which only the application calls", (call) => {
-  const main = 'import "./service.ts"; import { configure, libraries, Money } from "./shared.ts";';
+  const main = 'import "./service.ts"; import { configure, getMarkdown, libraries, Money } from "./shared.ts";';
   const root = writeProject({ "src/main.ts": main });
   const engine = new Engine();
   const check = (): readonly string[] =>
@@ -272,7 +300,7 @@ it.each([
   try {
     expect(check()).toEqual([]);
     engine.setText(join(root, "src/main.ts"), `${main} ${call};`);
-    expect(check()).toEqual(["RVN460 src/shared.ts"]);
+    expect(check()).toEqual([`${call === "getMarkdown()" ? "RVN463" : "RVN460"} src/shared.ts`]);
   } finally {
     rmSync(root, { recursive: true });
   }

@@ -66,6 +66,7 @@ const layers = {
     "validate",
     "inPlace",
     "settings",
+    "awaited",
     "propose",
     "schema",
     "plain",

@@ -1,6 +1,6 @@
 import { isAutomatic, type Diagnostic, type Edit, type Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
-import { textsOf, withEdits } from "./frontend/project/withEdits.ts";
+import { textOutside, textsOf, withEdits } from "./frontend/project/withEdits.ts";
 import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
 import { cancellationOf, type CompileOptions } from "./compileOptions.ts";
 import type { CompileResult } from "./compileResult.ts";
@@ -47,16 +47,21 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
     result = compileForThreads(open, { ...options, fixes: true });
     hasChanged = applyNext(result.diagnostics, diagnose);
   } while (hasChanged);
-  const changed = [...textsOf(open)].flatMap(([path, text]) => {
-    const old = before.get(path);
+  const edited = new Set(editsOf(applied).map(({ span }) => span.file));
+  const outside = [...edited].flatMap((path) => {
+    const text = textOutside(open, path);
+    return text === undefined ? [] : [[path, text] as const];
+  });
+  const changed = [...textsOf(open), ...outside].flatMap(([path, text]) => {
+    const old = before.get(path) ?? textOutside(project, path);
     return old === undefined || old === text ? [] : [{ path, before: old, text }];
   });
   return { result, applied, changed };
 }
 
 /**
- * Finds the first valid automatic fix of the first diagnostic that has one. The fixes of one rule of the language are
- * tried together first, because a compilation for each would take minutes on a large class.
+ * Finds the first valid automatic fix of the first diagnostic that has one. The fixes of one rule of the language, and
+ * missing `await`s, are tried together first, because a compilation for each would take minutes on a large class.
  */
 function findValidFixes(
   open: OpenProject,
@@ -70,8 +75,9 @@ function findValidFixes(
   if (firsts.length === 0) return [];
   const confirm = fixChecker(open, diagnostics, compile);
   const works = (diagnostic: Diagnostic, fix: Fix): boolean => confirm(diagnostic, fix) !== undefined;
+  const isLocal = (diagnostic: Diagnostic): boolean => isOfLanguage(diagnostic) || diagnostic.code === "RVN461";
   const batch = firsts.filter(
-    ({ diagnostic }) => isOfLanguage(diagnostic) && diagnostic.code === firsts[0]?.diagnostic.code,
+    ({ diagnostic }) => isLocal(diagnostic) && diagnostic.code === firsts[0]?.diagnostic.code,
   );
   const edits = editsOf(batch);
   if (batch.length > 0 && batch.every(({ diagnostic, fix }) => works(diagnostic, { ...fix, edits }))) return batch;

@@ -3,7 +3,7 @@ import { compileForThreads, verdictOf } from "./compileForThreads.ts";
 import type { CompileResult } from "./compileResult.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { withoutServices } from "./frontend/project/withoutServices.ts";
-import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
+import { checkApplication } from "./frontend/checkApplication.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 
 /** Derives a project without the other services. */
@@ -18,5 +18,5 @@ export function checkPlain(open: OpenProject, name: string): CompileResult | und
   const alone = withOnly(open, name);
   if (service === undefined || verdictOf(alone, service).kind !== "proved") return undefined;
   const result = compileForThreads(alone, { emit: false });
-  return { ...result, diagnostics: [...result.diagnostics, ...checkPackageSettings(alone)] };
+  return { ...result, diagnostics: [...result.diagnostics, ...checkApplication(alone)] };
 }

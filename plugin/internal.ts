@@ -37,7 +37,7 @@ export { type NamedImport, findImport, hasDecorator } from "./frontend/project/s
 export { isolationOffers } from "./frontend/offerIsolation.ts";
 export { changesBetween } from "./frontend/project/diskChanges.ts";
 export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
-export { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
+export { checkApplication } from "./frontend/checkApplication.ts";
 export {
   compilerOptionsIn,
   hasRoles,

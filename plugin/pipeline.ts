@@ -15,7 +15,7 @@ import { watchAnalysis } from "./frontend/offerIsolation.ts";
 import { readPlans } from "./frontend/read/readPlans.ts";
 import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
-import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
+import { checkApplication } from "./frontend/checkApplication.ts";
 import { analysedRoles } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { validateDeclarations, validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
@@ -66,7 +66,7 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
     const plan = result.diagnostics.some(isError) ? undefined : open.plan;
     const inPlan = plan === undefined ? [] : firstTypeErrors(open, [plan.compilerNode]);
     // This reads the whole application, which is too slow for each keystroke.
-    const diagnostics = [...result.diagnostics, ...inPlan, ...checkRootDir(open), ...checkPackageSettings(open)];
+    const diagnostics = [...result.diagnostics, ...inPlan, ...checkRootDir(open), ...checkApplication(open)];
     if (diagnostics.some(isError)) return { ...result, diagnostics };
   }
   return emitOutput(open, result, options);

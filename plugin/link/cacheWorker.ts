@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } 
 import { basename, dirname, join, resolve } from "node:path";
 import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
 import { isProjectModule, isRivenFile } from "../loader/bindModule.ts";
-import { applicationAround, mayConfigure } from "./checkedApplication.ts";
+import { applicationAround, mayAffectThreads } from "./checkedApplication.ts";
 import { writeProgram, type LinkedProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
 import { lookupsOfFolder } from "./lookups.ts";
@@ -13,7 +13,9 @@ export interface CacheOptions {
   readonly conditions: readonly string[];
   /** Writes nothing if the program has a source that the build has not seen, as a new `helper.ts` beside `helper/index.ts`. */
   readonly mustBeAnalysed: boolean;
-  /** Throws if the application configures a package of the threads. Returns the files that it may have read. */
+  /** The application's calls must be checked, even if the threads use no package that it could configure. */
+  readonly hasCallers?: boolean;
+  /** Throws if the application does not fit the threads. Returns the files that it may have read. */
   readonly checkApplication: () => Promise<readonly string[]>;
   /** Present if a plain service has been proved, and has no current build. */
   readonly proof?: ProofOfService | undefined;
@@ -33,7 +35,7 @@ export interface ProofOfService {
 
 /** Returns false if it has written nothing. */
 export async function cacheWorker(modules: WorkerModules, settings: CacheOptions): Promise<boolean> {
-  const { outfile, conditions, mustBeAnalysed, checkApplication, proof, companions } = settings;
+  const { outfile, conditions, mustBeAnalysed, hasCallers, checkApplication, proof, companions } = settings;
   const built = modules.rewritten ?? modules.plain?.module;
   // An edit of a module that only declares types changes the schema, and so needs a build too.
   const analysed = proof?.inputs ?? (built === undefined ? [] : filesOfBuild(dirname(built)));
@@ -51,7 +53,7 @@ export async function cacheWorker(modules: WorkerModules, settings: CacheOptions
     writeProgram(program, options);
     const configuration = [...new Set(program.inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);
     const manifest = recordInputs([...program.inputs, ...program.lookups, ...configuration, ...analysed], begun);
-    const application = program.lookups.some(isOfPackage) ? await checkApplication() : undefined;
+    const application = hasCallers === true || program.lookups.some(isOfPackage) ? await checkApplication() : undefined;
     const { inputs: read } = recordInputs(application ?? [], begun);
     writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify({ ...manifest, configuration: read }));
     const written = [`${name}.map`, name];
@@ -71,17 +73,20 @@ export async function cacheWorker(modules: WorkerModules, settings: CacheOptions
  * Keeps the previous program if only the application has been edited, and returns whether it has.
  *
  * @param cache The folder of that program.
- * @param checkApplication Runs only if the edit may have added a setting.
+ * @param checkApplication Runs only if the edit may have added a setting or a call.
+ * @param handlers The names of the service's methods.
  */
 export async function keepWorker(
   cache: string,
   folder: string,
   checkApplication: () => Promise<void>,
+  handlers: readonly string[],
 ): Promise<boolean> {
   const begun = Date.now();
   const previous = readManifest(cache);
   if (previous === undefined || !isCurrent({ ...previous, configuration: {} })) return false;
-  if (mayConfigure(listChanges(previous, cache), new Set(Object.keys(previous.inputs)))) await checkApplication();
+  if (mayAffectThreads(listChanges(previous, cache), new Set(Object.keys(previous.inputs)), handlers))
+    await checkApplication();
   const { inputs: configuration } = recordInputs(applicationAround(folder), begun);
   const draft = join(cache, `${MANIFEST_FILE}.${String(process.pid)}`);
   writeFileSync(draft, JSON.stringify({ ...previous, configuration }));

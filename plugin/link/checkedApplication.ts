@@ -1,6 +1,6 @@
 /**
- * Decides, without the compiler, whether a start must search the application for settings of packages (RVN460). That
- * search takes more than a second.
+ * Decides, without the compiler, whether a start must search the application for settings of packages and for calls that
+ * are not awaited; see frontend/checkApplication.ts. That search takes more than a second.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -13,13 +13,17 @@ import {
   readManifest,
   recordInputs,
 } from "../../decorators/manifest.ts";
-import { findSources, specifiersIn } from "../loader/findSources.ts";
+import { findSources, isTestPath, specifiersIn } from "../loader/findSources.ts";
 import { dependenciesOf, readPackage } from "../loader/packageOf.ts";
 import { lookupsOfFolder, lookupsOfImport } from "./lookups.ts";
 
 /** Lists the modules of the package around a protocol's folder. */
 export function applicationAround(folder: string): readonly string[] {
   return findSources(rootAround(folder));
+}
+
+export function isAmongTests(module: string): boolean {
+  return isTestPath(relative(rootAround(dirname(module)), module));
 }
 
 /**
@@ -48,9 +52,19 @@ export function isChecked(folder: string): boolean {
 
 /**
  * Tests whether some modules import a package or a module of the threads, also through others. The search traces each
- * value through imports, so no other module can hold a setting, or bring one into the application.
+ * value through imports, so no other module can hold a setting or a call, or bring one into the application. A module that
+ * gets the service as an argument is the exception, and must name a handler in order to call it.
  */
-export function mayConfigure(modules: readonly string[], threads: ReadonlySet<string>): boolean {
+export function mayAffectThreads(
+  modules: readonly string[],
+  threads: ReadonlySet<string>,
+  handlers: readonly string[],
+): boolean {
+  const namesHandler = (module: string): boolean =>
+    readFileSync(module, "utf8")
+      .split(/[^\p{ID_Continue}$]+/u)
+      .some((word) => handlers.includes(word));
+  if (modules.some(namesHandler)) return true;
   const reached = new Set(modules);
   for (const module of reached) {
     if (threads.has(module)) return true;

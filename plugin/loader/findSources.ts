@@ -16,6 +16,11 @@ export function findSources(folder: string): readonly string[] {
   });
 }
 
+/** @param path Relative to the root of its package. */
+export function isTestPath(path: string): boolean {
+  return /(?:^|[\\/])(?:tests?|__tests__)[\\/]|\.(?:test|spec)\.\w+$/.test(path);
+}
+
 /** A parser would take ten times as long. A match in a comment only makes a check read one more module. */
 const IMPORT = /\b(?:from|import|require)\s*\(?\s*["']([^"'\n]+)/g;
 

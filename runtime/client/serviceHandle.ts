@@ -5,15 +5,15 @@
  *     await visits.count("/home"); // an `@Ask` method of the class
  *     await stop(visits);          // no method of the object, because the class may have a `stop` of its own
  */
-import type { Remote } from "./clientTypes.ts";
+import type { DeferredMethods } from "./deferredMethods.ts";
 
 /**
  * A running service. It has the `@Ask` methods of the class `R`, each of which returns a promise. With `await using`,
  * it stops at the end of its block.
  */
 export type RunningService<R> = (R extends { emit: unknown; removeAllListeners: unknown }
-  ? Omit<Remote<R>, EmitterMember> & Pick<R, keyof R & EmitterMember>
-  : Remote<R>) &
+  ? Omit<DeferredMethods<R>, EmitterMember> & Pick<R, keyof R & EmitterMember>
+  : DeferredMethods<R>) &
   Disposal;
 
 /** The listeners of a class that extends `EventEmitter` stay with the application. A project may lack Node's types. */

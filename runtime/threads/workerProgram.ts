@@ -13,7 +13,7 @@ import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { callerFile } from "../../decorators/callerFile.ts";
 import { digestOfText, findUp, isCurrent, readManifest } from "../../decorators/manifest.ts";
-import { moduleOfRole } from "../../decorators/markers.ts";
+import { describeHandlers, moduleOfRole } from "../../decorators/markers.ts";
 import type { BuiltSources } from "../../decorators/schema.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import { temporaryDirectory, type TemporaryDirectory } from "../parts/durable/storage/temporaryDirectory.ts";
@@ -40,6 +40,8 @@ export interface ProgramJob {
   readonly content: "roles" | "rewrite" | "service";
   /** The name of the first role. */
   readonly name: string;
+  /** The names of its handlers. */
+  readonly handlers: readonly string[];
   /** For a compiled service: true if its build says that it runs plain. */
   readonly isPlain: boolean;
   /** See {@link exportConditions}. */
@@ -99,7 +101,8 @@ export async function prepareProgram(
   const outfile = join(directory.path, PROGRAM_FILE);
   try {
     const request = { modules, content, name, isPlain, conditions: exportConditions(), build, sources, outfile };
-    const job = previousJob.then(() => runJob(request, first, log));
+    const handlers = [...describeHandlers(first).keys()];
+    const job = previousJob.then(() => runJob({ ...request, handlers }, first, log));
     previousJob = job.catch(() => undefined);
     await job;
   } catch (error) {

@@ -17,7 +17,7 @@ const OF_SERVICES = ["RVN370"];
 const IN_PLACE = ["RVN270", "RVN271", "RVN272", "RVN273", "RVN274", "RVN275", "RVN278"];
 
 /** These examples need a build in a child process, which takes seconds. The tests of `riven build` produce the same codes. */
-const SLOW = ["RVN278", "RVN432", "RVN435", "RVN460"];
+const SLOW = ["RVN278", "RVN432", "RVN435", "RVN460", "RVN461", "RVN462", "RVN463"];
 const CHECKED = byTier({ standard: CODES.filter((code) => !SLOW.includes(code)), nightly: CODES });
 
 it.each(CHECKED)("%s is reported for its wrong example as quoted, and not for its right example", (code) => {

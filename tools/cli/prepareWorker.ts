@@ -8,7 +8,7 @@ import { availableParallelism } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { readManifest, withAncestors } from "../../decorators/manifest.ts";
 import { cacheWorker, isBuilt, keepWorker } from "../../plugin/link/cacheWorker.ts";
-import { applicationAround, isChecked } from "../../plugin/link/checkedApplication.ts";
+import { applicationAround, isAmongTests, isChecked } from "../../plugin/link/checkedApplication.ts";
 import { OUTPUT_FOLDER } from "../../plugin/loader/findSources.ts";
 import {
   describeMissingBuild,
@@ -36,7 +36,7 @@ async function prepare(job: ProgramJob): Promise<void> {
   }
   const [folder, cache] = [dirname(first), dirname(job.outfile)];
   const proved = existsSync(join(cache, PROVED_MODULES.module)) ? job.name : undefined;
-  if (await keepWorker(cache, folder, () => requireSharedSettings(folder, proved))) return;
+  if (await keepWorker(cache, folder, () => requireFittingApplication(folder, proved), job.handlers)) return;
   const built = findGenerated(folder, "service", first);
   if (built !== undefined && isBuilt(first, dirname(built), cache) && (await linkBuild(job, "same"))) return;
   if (await proveAndLink(job)) return;
@@ -62,13 +62,14 @@ function linkBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<bool
   const folder = isTypeScript(first) ? dirname(generated === undefined ? first : dirname(generated)) : sources;
   const checkApplication = async (): Promise<readonly string[]> => {
     if (folder === undefined) return [];
-    if (build !== "new") await requireSharedSettings(folder);
+    if (build !== "new") await requireFittingApplication(folder);
     return applicationAround(folder);
   };
   const plain = wanted === "service" && generated !== undefined ? { module: generated, name } : undefined;
   const modules = { roles, rewritten: plain === undefined ? generated : undefined, plain, build: job.build, sources };
   const companions = { [PROVED_MODULES.module]: undefined, [PROVED_MODULES.commonjs]: undefined };
-  return cacheWorker(modules, { ...job, mustBeAnalysed: build === "same", checkApplication, companions });
+  const options = { ...job, mustBeAnalysed: build === "same", hasCallers: hasCallers(job), checkApplication };
+  return cacheWorker(modules, { ...options, companions });
 }
 
 /**
@@ -91,6 +92,7 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
   return await cacheWorker(modules, {
     ...job,
     mustBeAnalysed: false,
+    hasCallers: hasCallers(job),
     checkApplication: () => Promise.resolve(applicationAround(dirname(first))),
     proof: { begun, inputs, text: module, program: module === guess ? await early?.program : undefined },
     companions: { [PROVED_MODULES.module]: module, [PROVED_MODULES.commonjs]: commonjs },
@@ -98,8 +100,13 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
 }
 
 /** Loads the compiler only if no build has checked the application as it is now. */
-async function requireSharedSettings(folder: string, service?: string): Promise<void> {
-  if (!isChecked(folder)) (await import("./proveService.ts")).requireSharedSettings(folder, service);
+async function requireFittingApplication(folder: string, service?: string): Promise<void> {
+  if (!isChecked(folder)) (await import("./proveService.ts")).requireFittingApplication(folder, service);
+}
+
+/** Only tests call a service that lies among the tests. */
+function hasCallers({ content, modules: [first = ""] }: ProgramJob): boolean {
+  return content === "service" && !isAmongTests(first);
 }
 
 function listsAsPlain(module: string, service: string): boolean {

@@ -2,7 +2,7 @@
 import { dirname, relative } from "node:path";
 import { type Diagnostic, isError, renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
 import {
-  checkPackageSettings,
+  checkApplication,
   checkPlain,
   openForNode,
   openProject,
@@ -63,14 +63,14 @@ function checkProject<T>(
 }
 
 /**
- * Repeats the one check of a build that depends on the application's modules.
+ * Repeats the checks of a build that depend on the application's modules.
  *
  * @param service Leaves out the other services, as its proof has done.
  * @throws Error with the diagnostics.
  */
-export function requireSharedSettings(folder: string, service?: string): void {
+export function requireFittingApplication(folder: string, service?: string): void {
   const check = (project: OpenProject): readonly Diagnostic[] =>
-    checkPackageSettings(service === undefined ? project : withOnly(project, service));
+    checkApplication(service === undefined ? project : withOnly(project, service));
   const diagnostics = checkProject(folder, check, (found) => found.length === 0) ?? [];
   if (diagnostics.length > 0)
     throw new Error(renderDiagnostics(diagnostics, sourceFiles(rootOfDiagnostics(folder), process.cwd())));

@@ -14,7 +14,7 @@ const plain = new Sessions();
 const riven = await service(Sessions, { threads: 1, log: () => undefined });
 type Contender = typeof plain | typeof riven;
 
-const SCANS: { readonly [scan: string]: (sessions: Contender) => unknown } = {
+const SCANS: { readonly [scan: string]: (sessions: Contender) => void | number | Promise<unknown> } = {
   "a partitioned Map in a field": (sessions) => sessions.expireVisits(0),
   "a partitioned Map in a helper object": (sessions) => sessions.expireRegistry(0),
   "a Map below one key": (sessions) => sessions.countPages("ada", ENTRIES / 2),

@@ -12,7 +12,13 @@ import {
   type LocatedProtocol,
   type OpenResult,
 } from "../../frontend/project/openProject.ts";
-import { findModule, isProtocolFile, PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
+import {
+  findModule,
+  hasService,
+  isProtocolFile,
+  PLAN_FILE,
+  seemsToDeclareRole,
+} from "../../frontend/config/protocolFolder.ts";
 import { Workspace, type WorkspacePackages } from "../../frontend/project/workspace.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { configurationOf, locateApplication, openApplication } from "../../frontend/inPlace/application.ts";
@@ -43,9 +49,12 @@ export class SharedPrograms {
     this.#located.set(folder, located);
     const { root, configFile = root } = located;
     const workspace = this.#workspaceFor(configFile, located);
-    const onlyOpen = [...this.#unsaved.keys()].filter(
-      (file) => isProtocolFile(relativePath(folder, file)) && findProtocol(file, this.#unsaved) === folder,
-    );
+    const onlyOpen = [...this.#unsaved].flatMap(([file, text]) => {
+      const isNew = !located.files.includes(file) && isProtocolFile(relativePath(folder, file));
+      if (!isNew || findProtocol(file, this.#unsaved) !== folder) return [];
+      // The other modules beside a service are the application's.
+      return seemsToDeclareRole(text) || !hasService(folder) ? [file] : [];
+    });
     const files = [...new Set([...located.files.map(typeScriptPath), ...onlyOpen])].sort();
     const plan =
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(typeScriptPath(path)) || existsSync(path)) ??

@@ -58,6 +58,8 @@ describe("the program of the threads", () => {
   it.each([
     ["rates.ts", "export const RATE = 22;", "replaced"],
     ["chat.ts", `import "riven"; import "node:fs"; import "./text.js";`, "kept"],
+    ["chat.ts", "export const tip = (bank) => bank.pay();", "checked"],
+    ["chat.ts", "export const payment = 1;", "kept"],
     ["chat.ts", `import "money";`, "checked"],
     ["chat.ts", `await import("./setup.js");`, "checked"],
     ["chat.ts", `import { RATE } from "./rates";`, "checked"],
@@ -65,13 +67,13 @@ describe("the program of the threads", () => {
   ])("after %s has become %s, is %s", async (file, text, expected) => {
     writeFiles(folder, { [file]: text });
     let outcome = "kept";
-    const isKept = await keepWorker(cache(), folder, () => Promise.resolve(void (outcome = "checked")));
+    const isKept = await keepWorker(cache(), folder, () => Promise.resolve(void (outcome = "checked")), ["pay"]);
     expect(isKept ? outcome : "replaced").toBe(expected);
   });
 
   it("is refused again after a refusal", async () => {
     writeFiles(folder, { "setup.ts": `import { Money } from "money"; Money.round = 2;` });
-    const start = (): Promise<boolean> => keepWorker(cache(), folder, () => Promise.reject(new Error("RVN460")));
+    const start = (): Promise<boolean> => keepWorker(cache(), folder, () => Promise.reject(new Error("RVN460")), []);
     await expect(start()).rejects.toThrow("RVN460");
     await expect(start()).rejects.toThrow("RVN460");
   });

@@ -17,7 +17,7 @@ import { withoutServices } from "./frontend/project/withoutServices.ts";
 import { readModule } from "./frontend/read/readModules.ts";
 import { readPlans } from "./frontend/read/readPlans.ts";
 import { readComputedAhead } from "./frontend/read/readServicePredictors.ts";
-import { checkPackageSettings } from "./frontend/settings/checkPackageSettings.ts";
+import { checkApplication } from "./frontend/checkApplication.ts";
 import { analysedRoles, type DecoratedClass } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { spanOf } from "./frontend/syntax/source/spanOf.ts";
 import { unreadableCode } from "./frontend/unreadableCode.ts";
@@ -49,7 +49,7 @@ export function withOutputForThreads(open: OpenProject, result: CompileResult, o
   const proved = provedAmong(result.services);
   if (proved.length === 0) return withOutput(open, result, options);
   if (result.isUnreadable) return result;
-  const ofProject = [...checkRootDir(open), ...checkPackageSettings(open)];
+  const ofProject = [...checkRootDir(open), ...checkApplication(open)];
   const complete =
     ofProject.length > 0 || result.diagnostics.some(isError)
       ? { ...result, diagnostics: ofProject }

@@ -889,6 +889,24 @@ const entries = {
     label: "no worker thread runs this",
     help: "move this to the top level of the class's module, or of a module that it imports. If a call changes no setting, write `void` before it, or make it in a `pure` function.",
   },
+  RVN461: {
+    name: "call-not-awaited",
+    severity: "error",
+    label: "this is a promise, not the result",
+    help: "write `await` before it. If nothing depends on the call, write `void` before it.",
+  },
+  RVN462: {
+    name: "promises-hidden",
+    severity: "error",
+    label: "this returns promises where the type has none",
+    help: "declare the type as `RunningService<…>`, or let its methods return promises, and await their calls. For a callback, write an arrow function, and await the call or write `void` before it.",
+  },
+  RVN463: {
+    name: "package-object-shared",
+    severity: "error",
+    label: "this reaches only the application's copy",
+    help: "configure the object in the module that creates it, and do not use it elsewhere. Create a second one for the application, or export a `pure` function that uses it.",
+  },
 } satisfies Record<string, Omit<DiagnosticEntry, "group"> & { readonly group?: CodeGroup }>;
 
 /** The stable code of a diagnostic, such as `RVN201`. */

@@ -3,7 +3,7 @@ import { overlap, placeAfter } from "../diagnostics/applyEdits.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import { type Edit, type Diagnostic, type Fix, isError } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
+import { textOutside, textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
 import { contains } from "../model/span.ts";
 
 /** Compiles a project and returns its diagnostics, without searching for fixes. */
@@ -92,5 +92,6 @@ function isSame(before: Diagnostic, after: Diagnostic, edits: readonly Edit[]): 
 
 function changesSomething(open: OpenProject, edits: readonly Edit[]): boolean {
   const texts = textsOf(open);
-  return edits.some(({ span, newText }) => (texts.get(span.file)?.slice(span.start, span.end) ?? newText) !== newText);
+  const textOf = (file: string): string | undefined => texts.get(file) ?? textOutside(open, file);
+  return edits.some(({ span, newText }) => (textOf(span.file)?.slice(span.start, span.end) ?? newText) !== newText);
 }

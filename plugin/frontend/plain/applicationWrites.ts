@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import { MUTATORS } from "../../../decorators/constants.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { distinctBy } from "../../model/lists.ts";
 import { evaluationOrder } from "../desugar/modules.ts";
 import { isAccess, isStatic } from "../desugar/nodes.ts";
 import { importersOf, openModules } from "../settings/applicationModules.ts";
@@ -11,12 +12,13 @@ import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import { cachesOf } from "./caches/caches.ts";
-import { isFresh, isInMiss, type Memo } from "./caches/memos.ts";
+import { isFresh, isInMiss } from "./caches/memos.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { constantCaptures } from "./hiddenConstants.ts";
 import { encloses } from "./keys/uses.ts";
 import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
-import { cellOf, ELEMENTS, reachableFrom, type SideEffect } from "./pointsTo/heap.ts";
-import { exportOf, type TopLevels, type Variable } from "./topLevel.ts";
+import { cellOf, ELEMENTS, reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import { exportOf, nameOfVariable, type TopLevels, type Variable } from "./topLevel.ts";
 
 export interface ApplicationWrite {
   readonly diagnostic: Diagnostic;
@@ -28,7 +30,7 @@ export interface ApplicationWrite {
  * Lists the application's modules after whose edit the search must be repeated. The runtime watches an exported object,
  * but no variable, and nothing that a module keeps to itself.
  */
-export function listSearched(facts: ServiceFacts, { compared }: TopLevels): readonly string[] {
+export function listSearched(facts: ServiceFacts, { compared, unwatched }: TopLevels): readonly string[] {
   const { checker } = facts.service.open;
   const mayChange = (mention: ts.Node): boolean => {
     if (isAccess(mention.parent) && mention.parent.expression === mention) return mayChange(mention.parent);
@@ -40,19 +42,36 @@ export function listSearched(facts: ServiceFacts, { compared }: TopLevels): read
     mentionsOutside(variable, facts)
       .filter((mention) => ts.findAncestor(mention, ts.isFunctionLike) !== undefined)
       .some(exportOf(variable.declaration, checker) ? isAssigned : mayChange);
-  const declarations = [...compared.filter(isUnwatched), ...exposedMemos(facts).map(({ holder }) => holder)];
+  const declarations = [...compared.filter(isUnwatched), ...unwatched, ...listEnclosed(facts)];
   return importersOfVariables(declarations, facts);
 }
 
 const MUTATING = new Set([...MUTATORS.values()].flat());
 
-/** The application has its own copy of a module's memo, and could change a value in it. */
-function exposedMemos(facts: ServiceFacts): readonly Memo[] {
-  return cachesOf(facts).memos.filter(
-    ({ values, holder: { declaration } }) =>
-      values.size > 0 &&
-      (isStatic(declaration) || !facts.service.classes.some((owner) => encloses(owner, declaration))),
-  );
+/** Objects that no top-level variable holds, so that the runtime cannot watch the application's copies. */
+interface Enclosed {
+  readonly declaration: ts.Node;
+  readonly objects: ReadonlySet<AbstractObject>;
+  /** The writes that create them. */
+  readonly building: readonly SideEffect[];
+}
+
+/** Lists the values in the memos of modules, and those of closures. */
+function listEnclosed(facts: ServiceFacts): readonly Enclosed[] {
+  const isOfInstance = (declaration: ts.Node): boolean =>
+    !isStatic(declaration) && facts.service.classes.some((owner) => encloses(owner, declaration));
+  const ofMemos = cachesOf(facts).memos.map(({ holder: { declaration }, site, values }) => ({
+    declaration,
+    objects: values,
+    building: facts.effects("write", "call").filter(({ node }) => isInMiss(site, node) || isFresh(facts, node, site)),
+  }));
+  const ofClosures = [...constantCaptures(facts)].map(({ node, variable = node, objects }) => ({
+    declaration: variable,
+    objects: new Set([...reachableFrom(objects)].filter(({ kind }) => kind !== "function" && kind !== "library")),
+    building: [],
+  }));
+  const all = distinctBy([...ofMemos, ...ofClosures], ({ declaration }) => placeOf({ node: declaration }));
+  return all.filter(({ declaration, objects }) => objects.size > 0 && !isOfInstance(declaration));
 }
 
 function placeOf({ node }: { readonly node: ts.Node }): string {
@@ -72,8 +91,8 @@ function importersOfVariables(
 export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLevels): readonly ApplicationWrite[] {
   const { open, modules, role } = facts.service;
   const exposed = compared.filter((variable) => isExposed(variable, facts));
-  const memos = exposedMemos(facts);
-  const importers = importersOfVariables([...exposed, ...memos.map(({ holder }) => holder)], facts);
+  const enclosed = listEnclosed(facts);
+  const importers = importersOfVariables([...exposed, ...enclosed], facts);
   if (importers.length === 0) return [];
   const loaded = new Set(modules.map(({ fileName }) => fileName));
 
@@ -90,7 +109,18 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
   for (const file of evaluationOrder(program, roots).files)
     scopes.moduleFrame(file, loaded.has(file.fileName) ? "load" : "outside");
   pointsTo.solve();
-  const effects = [...heap.effects.values()].flat().filter(({ phase }) => phase === "outside");
+  // The application fills its own caches, as each thread does.
+  const caches = cachesOf(facts);
+  const filling = [
+    ...facts.effects("assign", "call").filter((effect) => caches.isHidden(effect)),
+    ...facts
+      .effects("write", "call")
+      .filter((effect) => [...effect.objects].some((object) => caches.isHidden(effect, object))),
+  ];
+  const fills = new Set(filling.map(placeOf));
+  const effects = [...heap.effects.values()]
+    .flat()
+    .filter((effect) => effect.phase === "outside" && !fills.has(placeOf(effect)));
 
   const report = (name: string, { node }: SideEffect): Diagnostic =>
     createDiagnostic(
@@ -104,19 +134,12 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
       },
     );
 
-  const ofMemos = memos.flatMap(({ holder, site, values }): readonly ApplicationWrite[] => {
-    const places = new Set([...values].map(placeOf));
-    const building = facts
-      .effects("write", "call")
-      .filter(({ node }) => isInMiss(site, node) || isFresh(facts, node, site));
-    const known = new Set(building.map(placeOf));
-    const write = effects.find(
-      (effect) =>
-        effect.kind === "write" &&
-        !known.has(placeOf(effect)) &&
-        [...effect.objects].some((object) => places.has(placeOf(object))),
-    );
-    return write === undefined ? [] : [{ diagnostic: report(holder.name, write), isCertain: false }];
+  const ofEnclosed = enclosed.flatMap(({ declaration, objects, building }): readonly ApplicationWrite[] => {
+    const [places, known] = [new Set([...objects].map(placeOf)), new Set(building.map(placeOf))];
+    const write = effects
+      .filter((effect) => effect.kind === "write" && !known.has(placeOf(effect)))
+      .find((effect) => [...effect.objects].some((object) => places.has(placeOf(object))));
+    return write === undefined ? [] : [{ diagnostic: report(nameOfVariable(declaration), write), isCertain: false }];
   });
   const ofConstants = exposed.flatMap(({ declaration, name }): readonly ApplicationWrite[] => {
     const file = program.getSourceFile(declaration.getSourceFile().fileName);
@@ -138,7 +161,7 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
     const write = certain ?? writes[0];
     return write === undefined ? [] : [{ diagnostic: report(name, write), isCertain: certain !== undefined }];
   });
-  return [...ofConstants, ...ofMemos];
+  return [...ofConstants, ...ofEnclosed];
 }
 
 /** Tests whether an export could lead to a write, because opening the application takes time. */

@@ -6,16 +6,14 @@ import { cached } from "../../model/lookUp.ts";
 import { isPlainData } from "../ahead/topLevelValues.ts";
 import { isAccess } from "../desugar/nodes.ts";
 import { describeSharing, findSharing, type SharedDefault } from "../sharedDefaults.ts";
-import { isAssigned } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
-import { isCallableType } from "../types/typeKinds.ts";
 import { cachesOf } from "./caches/caches.ts";
 import { describeCache } from "./caches/describeCache.ts";
-import { usesOf } from "./caches/holders.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { constantCaptures } from "./hiddenConstants.ts";
 import { describeHiddenWrite } from "./hiddenState.ts";
-import { reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import { reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
 import { ownerOf } from "./pointsTo/variables.ts";
 import type { Refusals } from "./refusals.ts";
 import { isInstance, nameOfVariable, type TopLevels, type Variable } from "./topLevel.ts";
@@ -105,19 +103,6 @@ export interface Unread {
   readonly node: ts.Node;
 }
 
-/**
- * Tests for a closure's variable that needs no comparison, as `compute` and `limit` in `memoize(compute, limit)`. It is
- * never assigned and holds a primitive or code, and either loading has no input or only one function can be there.
- */
-function isEqualEverywhere(facts: ServiceFacts, { name, variable, objects }: SideEffect): boolean {
-  if (name !== "load" || variable === undefined || usesOf(facts, variable).some(isAssigned)) return false;
-  if ([...objects].some((object) => object.kind !== "function" || object.name === "bound")) return false;
-  const isOnlyCode = objects.size === 1 && isCallableType(facts.service.open.checker.getTypeAtLocation(variable));
-  return (
-    isOnlyCode || (["draw", "clock", "foreign"] as const).every((kind) => facts.effects(kind, "load").length === 0)
-  );
-}
-
 /** Reports the changes of modules, and returns the closures and instances whose state is not followed. */
 export function checkModules(
   facts: ServiceFacts,
@@ -146,7 +131,7 @@ export function checkModules(
   const captures = facts
     .effects("capture", "call", "construct")
     .filter(({ name }) => name === "load" || name === "outside")
-    .filter((capture) => !caches.isHidden(capture) && !isEqualEverywhere(facts, capture));
+    .filter((capture) => !caches.isHidden(capture) && !constantCaptures(facts).has(capture));
   const instances = [...opaque].flatMap(({ objects }) =>
     [...objects].filter((value) => isInstance(value) || value.kind === "foreign"),
   );

@@ -13,6 +13,7 @@ import { nodesIn } from "../syntax/walk.ts";
 import { cachesOf } from "./caches/caches.ts";
 import { passesState } from "./copiedState.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { loadsAlike } from "./hiddenConstants.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
 import { isUncomparableObject } from "./hiddenState.ts";
 import { PROTOTYPE, reachableFrom, type SideEffect, type AbstractObject } from "./pointsTo/heap.ts";
@@ -86,6 +87,8 @@ export class TopLevels {
   readonly constants: TopLevel<ModuleExport>[] = [];
   /** The variables behind `constants`. */
   readonly compared: Variable[] = [];
+  /** Those of them that have `#` fields, whose changes only the compiler can find. */
+  readonly unwatched = new Set<Variable>();
   readonly sinks: PlainSink<ModuleExport>[] = [];
   /** The variables that hold what the threads cannot compare. */
   readonly opaque = new Set<Variable>();
@@ -162,7 +165,9 @@ export class TopLevels {
       (all.some(({ kind }) => kind === "function") && this.#drawsIn(declaration).length > 0) ||
       all.some(({ name }) => name === "Proxy");
     const isPrivate = hidesStatics || instances.some(hasPrivateNames);
-    const isUncomparable = isPrivate || (all.some(isHiding) && !isData());
+    const isEqual = isPrivate && loadsAlike(facts) && !isWritten("call");
+    if (isEqual) this.unwatched.add(variable);
+    const mayDiffer = isPrivate && !isEqual; const isUncomparable = mayDiffer || (all.some(isHiding) && !isData());
     if (isDrawn || isChanging || isUncomparable) {
       if (!values.every(({ kind }) => kind === "foreign") || !this.#forward(variable)) this.opaque.add(variable);
     } else this.#addConstant(variable);
@@ -256,7 +261,8 @@ export class TopLevels {
           ? object.node === declaration.parent && object.kind === "function"
           : this.facts.classesOf(object).includes(declaration.parent);
       const owners = [...objects].filter(hasField);
-      if (owners.length === 0) return [];
+      // No freeze and no comparison reaches a `#` field.
+      if (owners.length === 0 || ts.isPrivateIdentifier(declaration.name)) return [];
       if (!holder.uses.some(isAssigned) && owners.every((owner) => values.includes(owner))) return holder.name;
       this.refusals.report(
         declaration,

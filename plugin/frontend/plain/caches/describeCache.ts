@@ -7,7 +7,7 @@ import { spanOf, spanOfOffsets } from "../../syntax/source/spanOf.ts";
 import type { ServiceFacts } from "../facts.ts";
 import { encloses } from "../keys/uses.ts";
 import { cachesOf } from "./caches.ts";
-import { declarationNamedBy, receiverOf, type Holder } from "./holders.ts";
+import { declarationNamedBy, receiverOf, type CacheHolder } from "./holders.ts";
 
 /** @param changed The variable, the field or the class that a write changes. */
 export function describeCache(facts: ServiceFacts, changed: ts.Node, write: ts.Node): DiagnosticDetails | undefined {
@@ -30,7 +30,7 @@ export function describeCache(facts: ServiceFacts, changed: ts.Node, write: ts.N
 }
 
 /** Declares a top-level buffer in the only function that uses it. That assumes that no call reads what another has left. */
-function moveIntoFunction({ service }: ServiceFacts, { declaration, uses, name, isPrivate }: Holder): readonly Fix[] {
+function moveIntoFunction({ service }: ServiceFacts, { declaration, uses, name, isPrivate }: CacheHolder): readonly Fix[] {
   const statement = declaration.parent.parent;
   const isAlone = ts.isVariableStatement(statement) && statement.declarationList.declarations.length === 1;
   const isBody = (node: ts.Node): boolean =>

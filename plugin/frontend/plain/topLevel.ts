@@ -167,7 +167,8 @@ export class TopLevels {
     const isPrivate = hidesStatics || instances.some(hasPrivateNames);
     const isEqual = isPrivate && loadsAlike(facts) && !isWritten("call");
     if (isEqual) this.unwatched.add(variable);
-    const mayDiffer = isPrivate && !isEqual; const isUncomparable = mayDiffer || (all.some(isHiding) && !isData());
+    const mayDiffer = isPrivate && !isEqual;
+    const isUncomparable = mayDiffer || (all.some(isHiding) && !isData());
     if (isDrawn || isChanging || isUncomparable) {
       if (!values.every(({ kind }) => kind === "foreign") || !this.#forward(variable)) this.opaque.add(variable);
     } else this.#addConstant(variable);

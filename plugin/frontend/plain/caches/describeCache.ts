@@ -30,7 +30,10 @@ export function describeCache(facts: ServiceFacts, changed: ts.Node, write: ts.N
 }
 
 /** Declares a top-level buffer in the only function that uses it. That assumes that no call reads what another has left. */
-function moveIntoFunction({ service }: ServiceFacts, { declaration, uses, name, isPrivate }: CacheHolder): readonly Fix[] {
+function moveIntoFunction(
+  { service }: ServiceFacts,
+  { declaration, uses, name, isPrivate }: CacheHolder,
+): readonly Fix[] {
   const statement = declaration.parent.parent;
   const isAlone = ts.isVariableStatement(statement) && statement.declarationList.declarations.length === 1;
   const isBody = (node: ts.Node): boolean =>

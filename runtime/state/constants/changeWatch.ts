@@ -13,7 +13,7 @@ import type { Content } from "../../../decorators/constants.ts";
 import { contentOf } from "../../../decorators/content.ts";
 import { compileComparison } from "./comparison.ts";
 import { printLibraryValue } from "./libraryValues.ts";
-import { findChange, isCode, KEEP_CONSTANT, KEEP_METHOD, type Part } from "./part.ts";
+import { contentOfData, findChange, isCode, KEEP_CONSTANT, KEEP_METHOD, type Part } from "./part.ts";
 import { quickComparisonOf, sizeComparisonOf } from "./quickComparison.ts";
 
 /** The most values that each look compares: in one part that is not a class, and in all of those. */
@@ -29,7 +29,7 @@ const SLICE = 131_072;
 const BYTES_PER_VALUE = 128;
 const PAUSE_FACTOR = 100;
 /** The pauses that may be owed before one is taken. Until calls are frequent, each therefore sees all of a megabyte. */
-const OWED_MILLISECONDS = 5000;
+const OWED_MILLISECONDS = 20_000;
 
 interface Watched extends Part {
   readonly content: Content;
@@ -64,22 +64,18 @@ export class ChangeWatch {
     if (change !== undefined) throw change;
     let room = SMALL_PARTS;
     for (const part of parts) {
-      const watched = { ...part, content: copyOf(part.object) };
+      const watched = { ...part, content: copyOf(part) };
       const { length } = watched.content.values;
-      const isSmall = !hasHiddenContent(part.object) && length <= SMALL_PART && length < room;
+      const isSmall = length <= SMALL_PART && length < room && !hasHiddenContent(part.object);
       if (isSmall && !isCode(part.object)) room -= length + 1;
       if (isSmall || isCode(part.object)) this.#small.push(watched);
       else this.#large.push(asLarge(watched));
     }
-    this.#sizes = this.#large
-      .toSorted((a, b) => b.size - a.size)
-      .values()
-      .flatMap((large) => {
-        const isIntact = sizeComparisonOf(large.part.object);
-        return isIntact === undefined ? [] : [{ ...large, isIntact }];
-      })
-      .take(SIZES)
-      .toArray();
+    const sizes = this.#large.flatMap((large) => {
+      const isIntact = sizeComparisonOf(large.part.object);
+      return isIntact === undefined ? [] : [{ ...large, isIntact }];
+    });
+    this.#sizes = sizes.sort((a, b) => b.size - a.size).slice(0, SIZES);
     this.#isIntact = this.#compile();
   }
 
@@ -149,9 +145,10 @@ function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Arra
 }
 
 /** Includes the members that have symbols, and the entries of an instance of a subclass of Map or Set. */
-function copyOf(object: object): Content {
+function copyOf({ object, isArgument }: Part): Content {
   const hidden = ArrayBuffer.isView(object) ? hash("sha1", bytesOf(object)) : printLibraryValue(object);
   if (hidden !== undefined) return { names: [], values: [hidden], prototype: null };
+  if (isArgument) return contentOfData(object);
   return contentOf((Object.getOwnPropertyDescriptor(object, ENTRIES)?.value ?? object) as object, Reflect.ownKeys);
 }
 
@@ -159,8 +156,9 @@ const PASS_CHANGES =
   "Pass a value that changes to the methods that need it. If the threads need not see this change, give them a deep copy.";
 
 function describeChange(parts: readonly Watched[]): Error | undefined {
-  for (const { object, content, onlyMethods, isArgument, nameOf } of parts) {
-    const path = findChange(content, copyOf(object), onlyMethods);
+  for (const part of parts) {
+    const { object, content, onlyMethods, isArgument, nameOf } = part;
+    const path = findChange(content, copyOf(part), onlyMethods);
     if (path === undefined) continue;
     const change = `${nameOf(path)} has changed since the start`;
     if (isArgument) return new Error(`${change}, but each thread has its own copy. ${PASS_CHANGES}`);

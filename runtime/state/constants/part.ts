@@ -1,5 +1,6 @@
 /** Names the difference between two copies of a class, or of a part of a constant. */
 import type { Content } from "../../../decorators/constants.ts";
+import { contentOf } from "../../../decorators/content.ts";
 
 export const KEEP_CONSTANT =
   "Pass a setting to the role's constructor, and keep data that changes in a field of the role.";
@@ -14,6 +15,13 @@ export interface Part {
   readonly isArgument?: true;
   /** For example `LIMITS.plans.free of quota/protocol.ts`, for the path `["free"]` within `LIMITS.plans`. */
   readonly nameOf: (path: readonly string[]) => string;
+}
+
+/** Lists the content of an argument, which has only enumerable data, several times faster than `contentOf` does. */
+export function contentOfData(object: object): Content {
+  const prototype = Reflect.getPrototypeOf(object);
+  if (prototype !== null && Reflect.getPrototypeOf(prototype) !== null) return contentOf(object);
+  return { names: Object.keys(object), values: Object.values(object), prototype };
 }
 
 /** Tests for a class or a prototype. */

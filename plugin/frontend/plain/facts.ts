@@ -27,8 +27,8 @@ export class ServiceFacts {
   /** The values that each method may return. */
   readonly results = new Map<string, Values>();
   /** By their paths. */
-  readonly keyed: StateLayout["keyed"];
-  readonly holders: StateLayout["holders"];
+  keyed: StateLayout["keyed"];
+  holders: StateLayout["holders"];
 
   constructor(
     readonly service: ServiceClass,
@@ -43,6 +43,11 @@ export class ServiceFacts {
     for (const effect of this.isComplete ? [...this.pointsTo.heap.effects.values()].flat() : [])
       cached(this.#effects, `${effect.kind} ${effect.phase}`, () => []).push(effect);
     ({ keyed: this.keyed, holders: this.holders } = findStateLayout(this));
+  }
+
+  /** Takes the collections that some expressions create out of the keyed state. */
+  leaveUnkeyed(memos: ReadonlySet<ts.Node>): void {
+    if (memos.size > 0) ({ keyed: this.keyed, holders: this.holders } = findStateLayout(this, memos));
   }
 
   #addCalls({ ofConstructor, ofMethods }: ServiceParameters): void {

@@ -10,6 +10,7 @@ import { isNodeEmitter } from "../syntax/emitters.ts";
 import type { DecoratedClass } from "../syntax/riven/roleDeclarations.ts";
 import { memberType } from "../types/ownClasses.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
+import { listUnkeyedMemos } from "./caches/caches.ts";
 import { describeConstructor, findChangedSettings } from "./constructorInputs.ts";
 import { findCopiedState, everyCopyAsState } from "./copiedState.ts";
 import { reportEntity } from "./entity.ts";
@@ -67,6 +68,7 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
       errors: [...atBoundary, ...sent.errors],
     };
 
+  facts.leaveUnkeyed(listUnkeyedMemos(facts));
   const topLevels = new TopLevels(facts, signatures, refusals);
   if (facts !== ofProject && !service.options.has("isolated")) {
     checkPromise(facts, foreignUses(facts, topLevels), refusals);

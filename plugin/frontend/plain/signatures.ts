@@ -71,7 +71,7 @@ export class ServiceSignatures {
   }
 
   /** @param isOnlyRead No code changes the copy or its original while both exist, so the classes may be mutable. */
-  copying(root: ts.Type, isOnlyRead = false): CopyNeeds {
+  copying(root: ts.Type, isOnlyRead = false, isAtStart = false): CopyNeeds {
     const { checker } = this.service.open;
     const types = new Set([root]);
     const classes: ts.ClassDeclaration[] = [];
@@ -88,6 +88,8 @@ export class ServiceSignatures {
       if (isCallableType(type)) return { blocker: "a function", classes };
       const symbol = type.getSymbol();
       const libraryName = symbol?.declarations?.some(isOfStandardLibrary) === true ? symbol.name : "";
+      // The start of a thread can carry a key, and no message can.
+      if (isAtStart && libraryName === "KeyObject") continue;
       hasBuiltIns ||= BUILT_INS.test(libraryName);
       if (VALUES.has(libraryName) || BUILT_INS.test(libraryName) || isErrorType(checker, type)) continue;
       if (CONTAINERS.test(libraryName) || checker.isTupleType(type)) {
@@ -228,7 +230,12 @@ export class ServiceSignatures {
   ): Pick<ServiceParameter, "described" | "classes"> {
     const { checker } = this.service.open;
     const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
-    const { blocker, classes, dataClasses = [], hasBuiltIns = false } = this.copying(type);
+    const {
+      blocker,
+      classes,
+      dataClasses = [],
+      hasBuiltIns = false,
+    } = this.copying(type, false, ts.isConstructorDeclaration(node.parent));
     // A class whose methods only act, such as a client with a `readonly` address, is no value to copy.
     const handle = blocker === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
     if (handle !== undefined) {

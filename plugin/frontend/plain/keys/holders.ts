@@ -51,9 +51,10 @@ export function pathIn({ path }: Pick<Holder, "path">, name: string): string {
   return path === "" ? name : `${path}.${name}`;
 }
 
-export function findStateLayout(facts: ServiceFacts): StateLayout {
-  const nested = new LayoutSearch(facts, true);
-  return nested.listsAllInstances() ? nested : new LayoutSearch(facts, false);
+/** @param memos The collections of which each thread may have its own. */
+export function findStateLayout(facts: ServiceFacts, memos: ReadonlySet<ts.Node> = new Set()): StateLayout {
+  const nested = new LayoutSearch(facts, true, memos);
+  return nested.listsAllInstances() ? nested : new LayoutSearch(facts, false, memos);
 }
 
 class LayoutSearch implements StateLayout {
@@ -64,6 +65,7 @@ class LayoutSearch implements StateLayout {
   constructor(
     private readonly facts: ServiceFacts,
     private readonly entersHelpers: boolean,
+    private readonly memos: ReadonlySet<ts.Node>,
   ) {
     const { node, classes, members } = facts.service;
     const service: Holder = { path: "", node, classes, members, fields: new Map(), given: new Map() };
@@ -137,6 +139,7 @@ class LayoutSearch implements StateLayout {
   }
 
   #add(holder: Holder, name: string, value: ts.Node): string | undefined {
+    if (this.memos.has(value)) return undefined;
     const path = pathIn(holder, name);
     const kind = this.#emptyCollection(value);
     if (kind === undefined)

@@ -16,7 +16,7 @@ import { decodeWritable } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { classTestsOf, type ClassTests, type PayloadRules } from "../wire/codec/payloadRules.ts";
 import { admitsRecord, isObject } from "../wire/codec/plainData.ts";
-import { TreeWalk, type TreeRules } from "../wire/codec/treeWalk.ts";
+import { FIRST_INSPECTIONS, TreeWalk, type InspectionBudget, type TreeRules } from "../wire/codec/treeWalk.ts";
 import { flatten, type Unknown } from "./packing/flatten.ts";
 import { restore } from "./packing/restore.ts";
 import { SharedExports } from "./packing/sharedExports.ts";
@@ -24,7 +24,7 @@ import { SharedExports } from "./packing/sharedExports.ts";
 /** A value as a part of a payload. */
 export type Wrapped = { readonly data: unknown } | { readonly packed: Uint8Array };
 
-export interface Copying {
+export interface PackOptions {
   /** Begins the path in a refusal. */
   readonly name: string;
   readonly unknown?: Unknown;
@@ -36,8 +36,7 @@ export interface Copying {
 
 /** After a payload that is no tree, this many are tested first, because a writer that gives up costs microseconds. */
 const DOUBTS = 32;
-/** The number of events and calls of handles that are inspected in any case. */
-const FIRST_WRAPPED = 512;
+const UNLIMITED: InspectionBudget = { inspections: Infinity };
 
 export class Packing {
   /** Values may then hold views of the state, whose accessors are the runtime's. */
@@ -47,11 +46,11 @@ export class Packing {
   readonly #sent: TreeRules;
   readonly #received: TreeRules;
   /**
-   * V8 has no fast test for a getter, a symbol, a hidden property or a named property of an array. So only a value of a
-   * shape for which the codec has no code is inspected, until one has had such a property. From then on, all are.
+   * V8 has no fast test for a getter, a symbol, a hidden property or a named property of an array. So only the first values
+   * for which a codec has no code are inspected, until one has had such a property. From then on, all are.
    */
   #inspectsAll: boolean;
-  #wrapped = 0;
+  readonly #ofWrapped: InspectionBudget = { inspections: FIRST_INSPECTIONS };
 
   /** @param classes Equal lists on both threads; see `PlainService.classes`. */
   constructor(classes: readonly unknown[], schema?: ProtocolSchema, { isHosted = false, namesArrays = false } = {}) {
@@ -66,7 +65,7 @@ export class Packing {
   /**
    * Encodes a payload if it is a tree, and otherwise returns undefined.
    *
-   * @param isReceived See {@link Copying.isReceived}.
+   * @param isReceived See {@link PackOptions.isReceived}.
    * @param outlines See {@link MessageCodec.writeTree}.
    */
   writeTree(
@@ -78,9 +77,9 @@ export class Packing {
   ): Encoded | undefined {
     const treeRules = isReceived ? this.#received : this.#sent;
     const isDoubted = codec.doubts > 0 || this.#inspectsAll;
-    const mayBeTree = !isDoubted || new TreeWalk(treeRules, this.#inspectsAll).isTree(payload);
+    const mayBeTree = !isDoubted || new TreeWalk(treeRules, this.#inspectsAll ? UNLIMITED : undefined).isTree(payload);
     const encoded = mayBeTree
-      ? codec.writeTree(payload, rules, new TreeWalk(treeRules, !this.isHosted), outlines)
+      ? codec.writeTree(payload, rules, new TreeWalk(treeRules, this.isHosted ? undefined : codec), outlines)
       : undefined;
     if (encoded === undefined) codec.doubts = DOUBTS;
     else if (codec.doubts > 0) codec.doubts--;
@@ -93,8 +92,8 @@ export class Packing {
   }
 
   wrap(value: unknown): Wrapped {
-    const inspects = !this.isHosted && (this.#inspectsAll || this.#wrapped++ < FIRST_WRAPPED);
-    return isObject(value) && !new TreeWalk(this.#sent, inspects).isTree(value)
+    const budget = this.#inspectsAll ? UNLIMITED : this.#ofWrapped;
+    return isObject(value) && !new TreeWalk(this.#sent, this.isHosted ? undefined : budget).isTree(value)
       ? { packed: this.pack(value) }
       : { data: value };
   }
@@ -109,7 +108,7 @@ export class Packing {
   }
 
   /** @throws PayloadError if the value holds what it must refuse. */
-  packAs(value: unknown, { name, unknown = "refuse", isReceived = false, admits }: Copying): Uint8Array {
+  packAs(value: unknown, { name, unknown = "refuse", isReceived = false, admits }: PackOptions): Uint8Array {
     const { isHosted } = this;
     const { isInput, isPlain, hides } = this.#tests;
     const items = flatten(isHosted ? (ambient.plainView?.(value) ?? value) : value, name, unknown, {

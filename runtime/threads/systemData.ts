@@ -3,7 +3,7 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { roleSchemaOf } from "../schema/roleSchema.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { Membership } from "../system/membership.ts";
-import { buffersIn, requirePlainArguments } from "./constructorArguments.ts";
+import { reshapedIn, requirePlainArguments } from "./constructorArguments.ts";
 import type { SystemData } from "./workerProtocol.ts";
 
 /** @throws Error when an argument of a constructor is not plain data. Every system on threads has a schema. */
@@ -24,6 +24,6 @@ export function systemDataOf(deployment: Deployment, { partitions }: Membership)
   // A class cannot be copied. A worker finds these in its own copy of the program.
   const types = { ...(schema as ProtocolSchema), importedClasses: undefined };
   const isService = deployment.packing?.isHosted === true;
-  const buffers = buffersIn(members);
-  return { name, checkOwnership, members, buffers, schema: types, isRewritten, isService, partitions };
+  const reshaped = reshapedIn(members);
+  return { name, checkOwnership, members, reshaped, schema: types, isRewritten, isService, partitions };
 }

@@ -45,18 +45,19 @@ export function partsOfError(error: Error, { exports, isHosted, hides, construct
   for (let next: object | null = own; next !== null; next = Reflect.getPrototypeOf(next)) chain.push(next);
   const known = chain.find((prototype) => exports.indexOf(prototype) !== undefined) ?? null;
   const classIndex = exports.indexOf(known) ?? indexByName(error);
-  const isOfPackage = exports.ofPackages.has(classIndex);
+  const isOfPackage = known === own && exports.ofPackages.has(classIndex);
   const namesakes = [...exports.ofPackages].filter(([, { name }]) => name === error.constructor.name);
-  const runsGetters = !isHosted || (isOfPackage && known === own) || namesakes.length > 0;
+  const runsGetters = !isHosted || isOfPackage || namesakes.length > 0;
   const described = describeError(error);
   const values = new Map<string | symbol, unknown>(Object.entries(described)).set("stack", error.stack);
   // The copy has no `#` fields, and lacks the prototypes of unknown classes.
-  if (!isHosted) for (const prototype of chain.slice(0, -1)) readGetters(error, prototype, values);
+  if (!isHosted)
+    for (const prototype of chain.slice(0, -1)) for (const name of gettersOf(prototype)) read(error, name, values);
   for (const key of Reflect.ownKeys(error).filter(isPortable))
     if (runsGetters || "value" in (Reflect.getOwnPropertyDescriptor(error, key) ?? {})) read(error, key, values);
   const showsData = known === own || !(hasToJson(error) || hides(own));
-  const isShown = (key: string | symbol): boolean =>
-    key !== "stack" && Object.prototype.propertyIsEnumerable.call(error, key) && (showsData || key in described);
+  const isListed = (key: string | symbol): boolean => key !== "stack" && {}.propertyIsEnumerable.call(error, key);
+  const isShown = (key: string | symbol): boolean => isListed(key) && (showsData || key in described);
   const properties = [...values].map(([key, value]): ErrorProperty => [key, value, isShown(key)]);
   const needsConstructor = known !== own || properties.some(([, value]) => typeof value === "function");
   const rebuilt = needsConstructor && constructs ? findConstruction(error, properties, namesakes) : undefined;
@@ -83,9 +84,12 @@ function read(error: Error, key: string | symbol, values: Map<string | symbol, u
   }
 }
 
-function readGetters(error: Error, prototype: object, values: Map<string | symbol, unknown>): void {
-  for (const name of Object.getOwnPropertyNames(prototype))
-    if (Reflect.getOwnPropertyDescriptor(prototype, name)?.get !== undefined) read(error, name, values);
+const getters = new WeakMap<object, readonly string[]>();
+
+function gettersOf(prototype: object): readonly string[] {
+  return getters.getOrInsertComputed(prototype, () =>
+    Object.getOwnPropertyNames(prototype).filter((name) => Reflect.getOwnPropertyDescriptor(prototype, name)?.get),
+  );
 }
 
 /**

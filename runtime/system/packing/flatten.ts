@@ -140,16 +140,17 @@ class Flattening {
   #addProperties(node: Node, keys: readonly (string | symbol)[]): void {
     const { object, mode } = node;
     const { isHosted, onHidden } = this.#rules;
+    const isInspected = mode === "refuse" && !isHosted;
     for (const key of keys) {
       const property = Reflect.getOwnPropertyDescriptor(object, key) ?? {};
       const { enumerable = false } = property;
       const isData = "value" in property;
       const isOrdinary = enumerable && isData && typeof key === "string";
       // Libraries mark their objects with hidden symbols, and the runtime marks hosted ones with hidden names.
-      const isMark = !enumerable && (typeof key === "symbol" || isHosted || mode !== "refuse");
+      const isMark = !enumerable && (typeof key === "symbol" || !isInspected);
       if (isOrdinary) this.#addProperty(node, key, property.value, true, mode);
       else if (isMark) continue;
-      else if (mode !== "refuse" || isHosted) this.#addProperty(node, key, Reflect.get(object, key), true, mode);
+      else if (!isInspected) this.#addProperty(node, key, Reflect.get(object, key), true, mode);
       else {
         onHidden();
         if (enumerable) this.#requireCopy(node, key, isData);

@@ -98,7 +98,8 @@ function define(object: object, key: PropertyKey, value: unknown, enumerable: bo
 /** Loggers read the cause of each error, and must not fail. They also call the methods that an object inherits. */
 function omit(object: object, key: PropertyKey, reason: string): void {
   if (key === "cause") return define(object, key, reason, false);
-  if (key in object || key === "toJSON" || key === "then" || typeof key === "symbol") return;
+  const isProbed = key === "toJSON" || key === "then" || typeof key === "symbol";
+  if (isProbed || key in object) return;
   Object.defineProperty(object, key, {
     get(): never {
       throw new TypeError(reason);

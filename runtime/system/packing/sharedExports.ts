@@ -67,7 +67,7 @@ export class SharedExports {
   #addConstant(root: unknown): void {
     this.#parts.push(objectsIn(root));
     for (const member of typeof root === "function" || isObject(root) ? dataOf(root) : [])
-      if (typeof member === "function" && member.prototype instanceof Error) this.#classes.push(member as AnyClass);
+      if (typeof member === "function" && member.prototype instanceof Error) this.#classes.push(member);
   }
 
   /** Node finds only some names of a CommonJS module, which is itself the default export. */

@@ -249,15 +249,21 @@ class WriterGenerator {
 
   #array(elements: PayloadLayout, checks: TypeChecks, depth: number): string {
     const { test, parts } = checks.ofCollection("array");
+    const loop = (element: string): string =>
+      lines(
+        "for (let index = 0; index < length; index++) {",
+        `const value = ${element};`,
+        "if (value === undefined && !(index in array)) throw REFUSED;",
+        this.#statements(elements, parts, depth + 1),
+        "}",
+      );
+    // See `writeArray` of the general routine. `at` boxes each double, so a long array is faster to read from a copy.
+    const isOfNumbers = elements.leaves.has("number") && isFlat(elements) && elements.record === undefined;
+    const ofCopy = (): Branch => ["length > 16", lines("const copy = array.slice();", loop("copy[index]"))];
     const body = lines(
       "const { length } = array;",
       "p = writeArrayHead(p, length);",
-      "for (let index = 0; index < length; index++) {",
-      // See `writeArray` of the general routine.
-      "const value = array.at(index);",
-      "if (value === undefined && !(index in array)) throw REFUSED;",
-      this.#statements(elements, parts, depth + 1),
-      "}",
+      firstOf(isOfNumbers ? [ofCopy()] : [], loop("array.at(index)")),
       check("out", test),
       "return p;",
     );

@@ -19,7 +19,7 @@ import type { PayloadRules } from "./payloadRules.ts";
 import { HEADROOM } from "./plainData.ts";
 import { from, seek } from "./readLeaves.ts";
 import { isSharedCopy } from "./sharedCopies.ts";
-import type { TreeWalk } from "./treeWalk.ts";
+import { FIRST_INSPECTIONS, type TreeWalk } from "./treeWalk.ts";
 import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 
 /** The functions for the current layout. Each is generated when it is first needed. */
@@ -50,6 +50,8 @@ export class MessageCodec {
   isProven = false;
   /** For `Packing`: the number of further payloads that it tests before it writes them. */
   doubts = 0;
+  /** See `InspectionBudget`. Only what the generated code does not expect uses it up. */
+  inspections = FIRST_INSPECTIONS;
   readonly #compared: readonly ValuePath[];
   readonly #learner = new Learner();
   #code = GENERAL_CODE;

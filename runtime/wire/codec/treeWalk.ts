@@ -18,6 +18,13 @@ export interface TreeRules {
   becomesRecord(instance: object): boolean;
 }
 
+/** The number of further properties and elements among which walks may look for hidden ones, which takes longer than encoding. */
+export interface InspectionBudget {
+  inspections: number;
+}
+
+export const FIRST_INSPECTIONS = 50_000;
+
 /** Most values have so few objects that a search is faster than giving each a hash. */
 const FEW_OBJECTS = 24;
 
@@ -26,15 +33,14 @@ export class TreeWalk {
   count = 0;
   readonly #rules: TreeRules;
   readonly #constants: TreeRules["constants"];
-  readonly #inspects: boolean;
+  readonly #budget: InspectionBudget | undefined;
   #first: object[] | undefined;
   #all: Set<object> | undefined;
 
-  /** @param inspects Also looks for hidden properties, which takes longer than the encoding. */
-  constructor(rules: TreeRules, inspects: boolean) {
+  constructor(rules: TreeRules, budget?: InspectionBudget) {
     this.#rules = rules;
     this.#constants = rules.constants;
-    this.#inspects = inspects;
+    this.#budget = budget;
   }
 
   /**
@@ -57,7 +63,7 @@ export class TreeWalk {
   }
 
   restarted(): TreeWalk {
-    return new TreeWalk(this.#rules, false);
+    return new TreeWalk(this.#rules);
   }
 
   /** Tests an object of the kind `record`. */
@@ -74,7 +80,10 @@ export class TreeWalk {
   }
 
   #hasTreeParts(value: object, depth: number): boolean {
-    switch (kindOf(value)) {
+    // Reading the prototype would call V8's runtime.
+    const { constructor } = value;
+    if (constructor === Object) return this.#hasTreeProperties(value, depth + 1);
+    switch (constructor === Array && Array.isArray(value) ? "array" : kindOf(value)) {
       case "record":
         return this.isRecord(value) && this.#hasTreeProperties(value, depth + 1);
       case "array":
@@ -93,8 +102,18 @@ export class TreeWalk {
   }
 
   #hasTreeProperties(record: object, depth: number): boolean {
-    if (this.#inspects && hasHiddenProperties(record)) return false;
-    for (const name in record) if (!this.isTree(record[name as keyof object], depth)) return false;
+    let size = 0;
+    for (const name in record) {
+      if (!this.isTree(record[name as keyof object], depth)) return false;
+      size++;
+    }
+    return !(this.#inspects(size) && hasHiddenProperties(record));
+  }
+
+  #inspects(size: number): boolean {
+    const budget = this.#budget;
+    if (budget === undefined || budget.inspections <= 0) return false;
+    budget.inspections -= size + 1;
     return true;
   }
 
@@ -105,7 +124,7 @@ export class TreeWalk {
       const element = array.at(index);
       if (element === undefined ? !(index in array) : !this.isTree(element, depth)) return false;
     }
-    return !this.#inspects || !hasNamedProperties(array);
+    return !(this.#inspects(array.length) && hasNamedProperties(array));
   }
 }
 

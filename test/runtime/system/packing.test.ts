@@ -91,9 +91,9 @@ it.each([
   ["the code for records", { a: { a: [1], b: {} }, b: [[], new Date(0), Uint8Array.of(1)] }],
   ["the code for lists", [{ a: 1 }, { b: [{}] }, [[0.5], {}], new Map([["b", {}]]), new Date(0), Uint8Array.of(1)]],
   ["the code for trees", { a: { a: { a: null } } }],
-])("copies each graph with the identities of its objects, through %s", (_, usual) => {
+])("copies each graph with the identities of its objects, through %s", async (_, usual) => {
   const send = channelAfter(usual);
-  fc.assert(
+  await fc.assert(
     fc.property(graph, (value) => {
       expect(describeGraph(send(value))).toEqual(describeGraph(value));
       expect(describeGraph(packing.unwrap(packing.wrap(value)))).toEqual(describeGraph(value));
@@ -140,7 +140,7 @@ it.each([
 ])("copies %s", (value) => {
   const NAMES = ["calendarId", "epochNanoseconds", "milliseconds", "lastIndex", "constructor"];
   const describe = (object: object): unknown[] => [
-    object.toString(),
+    (object as RegExp).toString(),
     ...NAMES.map((name): unknown => Reflect.get(object, name)),
   ];
   expect(describe(channelAfter()(value) as object)).toEqual(describe(value));
@@ -190,7 +190,13 @@ it.each([
   new SuppressedError(1, 2, "both"),
   Object.assign(new URIError("bad"), { [Symbol.for("brand")]: true }),
 ])("keeps the built-in class of %s", (error) => {
-  const describe = (of: Error): unknown[] => [Reflect.getPrototypeOf(of), of.name, of.message, of.stack, { ...of }];
+  const describe = (of: Error): unknown[] => [
+    Reflect.getPrototypeOf(of),
+    of.name,
+    of.message,
+    of.stack,
+    Object.assign({}, of),
+  ];
   expect(describe(copyOf(error))).toEqual(describe(error));
 });
 

@@ -5,7 +5,14 @@ import { Banned, Denied, Errors, Expired, League, NOT_FOUND, Signup, TIERS, type
 
 let league: RunningService<League>;
 
-beforeAll(async () => void (league = await service(League, { threads: 2, log: () => undefined })));
+beforeAll(
+  async () =>
+    void (league = await service(League, {
+      args: [Object.create(null) as Record<string, number>],
+      threads: 2,
+      log: () => undefined,
+    })),
+);
 afterAll(() => stop(league));
 
 const thrownBy = (kind: string): Promise<unknown> => league.fail(kind).catch((error: unknown) => error);
@@ -21,7 +28,7 @@ it("keeps one object in two arguments, also after the codec has generated code f
 it("keeps aliases, classes and constants in events, and in the calls and replies of a handle", async () => {
   const [heard, save] = [jest.fn(), jest.fn((_: Team, __: object) => Promise.resolve())];
   const captain = { name: "ada", score: 0 };
-  league.once("entered", (...values) => heard(values[0] === values[1][0], values[2] === NOT_FOUND));
+  league.once("entered", (...values) => void heard(values[0] === values[1][0], values[2] === NOT_FOUND));
   await league.announce("reds");
   await league.restore("reds", { load: () => Promise.resolve({ captain, players: [captain] }), save });
   const [team, verdict] = save.mock.calls[0] ?? [];
@@ -53,6 +60,7 @@ it("keeps an exported class with mutable fields, also on the way there and back"
 it("keeps the groups of a match, and a missing prototype", async () => {
   expect((await league.season("cup 2026"))?.groups?.["year"]).toBe("2026");
   expect(Reflect.getPrototypeOf(await league.roles("ada"))).toBeNull();
+  expect(await league.hasRank("constructor")).toBe(false);
 });
 
 it("names the path of an argument that has no copy", async () => {

@@ -60,6 +60,14 @@ export class League extends EventEmitter<{ entered: [captain: Player, players: P
   private readonly days = new Map<string, Temporal.PlainDate>();
   private readonly tiers = new Map<string, { tier: { perks: string[] }; vector: number[]; home: URL }>();
 
+  constructor(private readonly ranks: Record<string, number> = {}) {
+    super();
+  }
+
+  @Ask() hasRank(name: string): boolean {
+    return name in this.ranks;
+  }
+
   @Ask() enter(name: string, captain: Player, players: Player[]): void {
     this.teams.set(name, { captain, players });
   }

@@ -18,8 +18,9 @@ export function requirePlainArguments(
   );
 }
 
-export function buffersIn(root: object): readonly Uint8Array[] {
+/** See `CommonData.reshaped`. */
+export function reshapedIn(root: object): readonly object[] {
   const objects = new Set([root]);
   for (const object of objects) for (const [, part] of partsOf(object)) if (hasIdentity(part)) objects.add(part);
-  return [...objects].filter((object) => Buffer.isBuffer(object));
+  return [...objects].filter((object) => Buffer.isBuffer(object) || Reflect.getPrototypeOf(object) === null);
 }

@@ -36,7 +36,8 @@ export class WorkerControl<System extends CommonData> {
       fail: (reason) => this.#report({ kind: "failure", reason }),
       log: this.log,
     }).call;
-    for (const bytes of this.setup.system.buffers) Object.setPrototypeOf(bytes, Buffer.prototype as object);
+    for (const object of this.setup.system.reshaped)
+      Object.setPrototypeOf(object, ArrayBuffer.isView(object) ? (Buffer.prototype as object) : null);
     const { ports, backlogs, thread } = this.setup;
     forwardOutput(new Backlogs(ports.length, backlogs).consoleOf(thread), (output) => this.#report(output));
   }

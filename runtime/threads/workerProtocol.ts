@@ -10,8 +10,8 @@ import type { PureSample } from "./pureAudit.ts";
 /** The data that each worker gets of a system, or of a plain service. */
 export interface CommonData {
   readonly name: string;
-  /** The Buffers among the arguments of constructors, which arrive as plain `Uint8Array`s. */
-  readonly buffers: readonly Uint8Array[];
+  /** The objects in the arguments of constructors that arrive with another prototype: Buffers, and records without one. */
+  readonly reshaped: readonly object[];
 }
 
 export interface PlainData extends CommonData {

@@ -7,7 +7,7 @@ import { partsOfArguments } from "../../state/constants/argumentParts.ts";
 import { requireFactories, SharedPorts } from "../../system/sharedPorts.ts";
 import { findEmptyContext, inEmptyContext } from "../../wire/asyncContext.ts";
 import type { Log } from "../../wire/log.ts";
-import { buffersIn, requirePlainArguments } from "../constructorArguments.ts";
+import { reshapedIn, requirePlainArguments } from "../constructorArguments.ts";
 import { sendingHandles } from "../sendArguments.ts";
 import { methodsOf } from "../serviceMethods.ts";
 import { keepObjects, type ServiceStart, type StartedService } from "../serviceStart.ts";
@@ -30,7 +30,7 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
   requirePlainArguments(name, configuration, service.parameters);
   const options = { description, address, application, log };
   const count = service.isWhole === true ? 1 : threads;
-  const system: PlainData = { name, configuration, buffers: buffersIn(configuration) };
+  const system: PlainData = { name, configuration, reshaped: reshapedIn(configuration) };
   // This thread has no loader, so it compares only the constants that are exported.
   const constants = description.constants.filter(({ beside }) => beside === undefined);
   await findEmptyContext();

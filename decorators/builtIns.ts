@@ -157,6 +157,7 @@ const TABLE: { readonly [owners: string]: Members } = {
     pure: `${OF_LISTS} *Slice compare equals inspect read*8 read*E subarray toBase64 toHex toJSON`,
     changes: "*Write copyWithin fill reverse set setFrom* sort swap* write*",
     changesArgument: "copy",
+    keeps: "valueOf",
   },
   "ArrayBuffer ArrayBuffer.prototype": { pure: "isView slice", changes: "resize transfer*" },
   "DataView.prototype": { pure: "get*8 get*16 get*32 get*64", changes: "set*" },
@@ -277,7 +278,7 @@ const TABLE: { readonly [owners: string]: Members } = {
 /** The other names of the same things. */
 const SYNONYMS: readonly (readonly [RegExp, string])[] = [
   [
-    /^(?:globalThis|global)\.(?=.)|^(?:timers|perf_hooks):\.(?=set|clear|performance)|^buffer:\.(?=Buffer|atob|btoa)/,
+    /^(?:globalThis|global)\.(?=.)|^(?:timers|perf_hooks):\.(?=set|clear|performance)|^buffer:\.(?=Buffer|Blob|atob|btoa)/,
     "",
   ],
   [/^url:\.(?=URL)|^util:\.(?=Text..coder)/, ""],

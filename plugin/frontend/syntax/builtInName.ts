@@ -16,7 +16,9 @@ const TYPES: readonly (readonly [RegExp, string])[] = [
   [/^HRTime\.prototype/, "process.hrtime"],
   [/^(?:Async)?(?:Generator|Iterator|IteratorObject)\.prototype/, "Iterator.prototype"],
   [/^(?:Call|New)ableFunction/, "Function"],
-  [/^EventEmitter\b/, "events:"],
+  [/^(?:events:\.Internal)?EventEmitter\b/, "events:"],
+  [/^(?:Immediate|Timer)\.prototype/, "Timeout.prototype"],
+  [/^SetLike\./, "Set."],
   [/^(\w+):\.\1\./, "$1:."],
 ];
 

@@ -202,14 +202,14 @@ const TABLE: { readonly [owners: string]: Members } = {
     pure: "throwIfAborted",
     changes: "abort addEventListener dispatchEvent removeEventListener",
   },
-  "events:": { keeps: "once", async: "once", opaque: "*" },
+  "events:": { keeps: "on once", async: "on once", opaque: "*" },
   "events:.prototype Timeout.prototype": {
     pure: "eventNames getMaxListeners hasRef listenerCount",
     changes: "addListener emit off on once prepend* ref refresh remove* unref *",
   },
   "timers: timers/promises:": { schedules: "set* scheduler", changesArgument: "clear*" },
   console: { logs: "assert debug dir dirxml error info log table trace warn", opaque: "*" },
-  performance: { clock: "eventLoopUtilization mark measure now timeOrigin toJSON", opaque: "*" },
+  performance: { clock: "now timeOrigin", measures: "eventLoopUtilization mark measure toJSON", opaque: "*" },
   process: {
     clock: "hrtime uptime",
     schedules: "nextTick",

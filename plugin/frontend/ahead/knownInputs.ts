@@ -1,6 +1,6 @@
 /**
  * Recognises the calls that draw a value or read the clock, so that a bug shows when the protocol is compiled. No proof
- * relies on this finding all of them.
+ * relies on it to recognise all of them.
  */
 import { ts } from "ts-morph";
 import { hasTrait } from "../../../decorators/builtIns.ts";

@@ -9,7 +9,13 @@ import type { AbstractObject } from "./pointsTo/heap.ts";
 export function isUncomparableObject({ pointsTo: { heap } }: ServiceFacts, object: AbstractObject): boolean {
   const { kind, name = "" } = object;
   if (kind === "builtin") return !hasTrait(name, "data");
-  return kind === "foreign" || heap.hasHiddenState(object) || (kind === "data" && hasTrait(name, "async"));
+  const isPromised = kind === "data" && hasTrait(name, "async");
+  return kind === "foreign" || isPromised || heap.hasHiddenState(object);
+}
+
+/** Tests for a `CryptoKey` that may stem from a draw. Its type looks like data, but it need not reveal its secret. */
+export function mayBeDrawnKey(facts: ServiceFacts, { kind, name = "" }: AbstractObject): boolean {
+  return kind === "data" && name.startsWith("crypto:.subtle.") && facts.effects("draw", "load").length > 0;
 }
 
 /** Explains a write that moves a pattern or an iterator, because the source does not look like one. */

@@ -17,17 +17,28 @@ import type { Unread } from "./sharedState.ts";
 import type { ServiceSignatures } from "./signatures.ts";
 import type { TopLevels } from "./topLevel.ts";
 
-/** Tests for `process.env.NAME` and `const { NAME } = process.env`, unless the code writes there. */
+/** Tests for `process.env.NAME`, `NAME in process.env` and `const { NAME } = process.env`, unless the code writes there. */
 function isReadOfEnvironment({ name, node }: SideEffect): boolean {
   if (name !== "process.env") return false;
   const { parent } = node;
+  if (ts.isBinaryExpression(parent)) return parent.operatorToken.kind === ts.SyntaxKind.InKeyword;
   if (ts.isVariableDeclaration(parent)) return ts.isObjectBindingPattern(parent.name);
-  return isAccess(parent) && parent.expression === node && !isAssigned(parent) && !ts.isDeleteExpression(parent.parent);
+  const isLookUp = isAccess(parent) && parent.expression === node;
+  return isLookUp && !isAssigned(parent) && !ts.isDeleteExpression(parent.parent);
 }
 
 /** Tests whether the threads need the application's `process.env` itself, and not a copy from their start. */
 export function readsEnvironment(facts: ServiceFacts): boolean {
-  return facts.effects("foreign", "call").some(({ name }) => name === "process.env");
+  const { checker } = facts.service.open;
+  const isEnvironment = ({ name }: { readonly name?: string | undefined }): boolean => name === "process.env";
+  // The object also stands for the texts that were read from it, so only its type tells an alias such as `env`.
+  const isAlias = (node: ts.Node, values: ReadonlySet<AbstractObject>): boolean =>
+    [...values].some(isEnvironment) && checker.getTypeAtLocation(node).getStringIndexType() !== undefined;
+  return (
+    facts.effects("foreign", "call").some(isEnvironment) ||
+    [...facts.pointsTo.heap.values].some(([node, values]) => isAlias(node, values)) ||
+    facts.effects("name", "pure").some(({ node, objects }) => isAlias(node, objects))
+  );
 }
 
 /** Lists the uses of packages, of native I/O and of whatever else has no model. */

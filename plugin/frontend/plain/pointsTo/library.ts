@@ -223,7 +223,7 @@ const MODELS: { readonly [names: string]: Model } = {
     );
     return [signal];
   },
-  "events:.once": (heap, call) => {
+  "events:.once events:.on": (heap, call, name) => {
     const { node } = call;
     const emitters = operand(call, 0);
     const received = heap.collect(
@@ -239,7 +239,7 @@ const MODELS: { readonly [names: string]: Model } = {
     heap.record("write", node, emitters, LISTENERS);
     for (const emitter of emitters) heap.store(emitter, LISTENERS, [heap.allocate("function", node, { model })]);
     heap.add(heap.thrown, heap.load(received, ELEMENTS));
-    return promiseOf(heap, node, [received]);
+    return name.endsWith(".on") ? [heap.collect(node, "Iterator", [received])] : promiseOf(heap, node, [received]);
   },
   RegExp: constructPattern,
   "Iterator.from Iterator.concat": (heap, call) => {

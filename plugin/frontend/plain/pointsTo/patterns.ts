@@ -50,20 +50,24 @@ export function constructPattern(heap: Operations, { node, operands, spread }: A
   const { checker } = heap;
   const [source, flags] = ts.isCallOrNewExpression(node) ? (node.arguments ?? []) : [];
   const given = source && isScalar(checker.getTypeAtLocation(source)) ? [] : union(operands[0] ?? [], spread ?? []);
-  const type = flags && checker.getTypeAtLocation(flags);
-  const ofType = (member: ts.Type): readonly string[] => {
-    if (member.isUnion()) return member.types.flatMap(ofType);
-    if (member.isStringLiteral()) return [member.value];
-    return member.flags & ts.TypeFlags.Undefined ? copied() : ["y"];
+  const ofType = (type: ts.Type | undefined): readonly string[] => {
+    if (type === undefined || type.flags & ts.TypeFlags.Undefined)
+      return given.length === 0 ? [""] : given.map(flagsOf);
+    if (type.isUnion()) return type.types.flatMap(ofType);
+    return [type.isStringLiteral() ? type.value : ANY_FLAGS];
   };
-  const copied = (): readonly string[] =>
-    given.length === 0 ? [""] : given.map(({ name }) => (name === UNMOVING ? "" : name === GLOBAL ? "g" : "y"));
-  const isKnown = spread === undefined && operands.length === (flags ? 2 : 1);
-  const all = isKnown ? (type ? ofType(type) : copied()) : ["y"];
-  return union(
-    all.map((each) => allocatePattern(heap, node, each)),
-    ts.isNewExpression(node) ? [] : given,
-  );
+  const isWrittenOut = spread === undefined && operands.length === (flags ? 2 : 1);
+  const possible = isWrittenOut ? ofType(flags && checker.getTypeAtLocation(flags)) : [ANY_FLAGS];
+  const patterns = possible.map((text) => allocatePattern(heap, node, text));
+  return union(patterns, ts.isNewExpression(node) ? [] : given);
+}
+
+/** Every use of a sticky pattern may move it, so that stands for unknown flags. */
+const ANY_FLAGS = "y";
+
+function flagsOf({ name }: AbstractObject): string {
+  if (name === UNMOVING) return "";
+  return name === GLOBAL ? "g" : ANY_FLAGS;
 }
 
 /** Records a use that starts at the position of a pattern and changes it, as `exec` does. */

@@ -54,7 +54,7 @@ const WITH_STATE: readonly Use[] = [
   ["{ list: [1] }", "Reflect.get(X, 'list').push(1);"],
   ["[1]", "X.push.apply(X, [2]);"],
   ["[1]", "(X as any).push.call(X, 2);"],
-  ["new Set([\"a\"])", "[id].forEach(X.add, X);"],
+  ['new Set(["a"])', "[id].forEach(X.add, X);"],
   ["/a/g", "[id].filter(X.test.bind(X));"],
   ["((all) => all.next.bind(all))(count())", "X();"],
   ['crypto.createHash("sha256")', "X.update.call(X, id);"],
@@ -115,6 +115,7 @@ const ACCEPTED = [
   "[id].map((day) => Temporal.PlainDate.from(day)).sort(Temporal.PlainDate.compare);",
   "using stack = new DisposableStack(); stack.defer(() => id); stack.use(setTimeout(() => id)).unref();",
   "await new Blob([id]).text(); Reflect.get({ id }, id);",
+  "for await (const [next] of EventEmitter.on(new EventEmitter(), 'a')) break; id in process.env;",
   "await Promise.try(() => id);",
   "await timers.scheduler.wait(1); await timers.scheduler.yield();",
   "await timers.setTimeout(1, id, { signal: AbortSignal.any([AbortSignal.timeout(9)]) });",
@@ -132,6 +133,7 @@ const UNKNOWN = [
   "delete process.env[id];",
   "const all = process.env; all.LAST = id;",
   "Object.assign(process.env, { id });",
+  "performance.measure(id, id);",
   "process.memoryUsage();",
   "os.freemem();",
   "RegExp.$1;",
@@ -162,12 +164,23 @@ const inField = ([value, statements]: Use): string =>
   });
 const alone = (statements: string): string => sourceOf({ module: IMPORTS, members: method(statements) });
 
+const HMAC = '{ name: "HMAC", hash: "SHA-256" }, false, ["sign"]';
+const withKey = (secret: string): string =>
+  sourceOf({
+    module: `${IMPORTS} const secret = () => ${secret}; const KEY = await crypto.subtle.importKey("raw", secret(), ${HMAC});`,
+    members: method('await crypto.subtle.sign("HMAC", KEY, Buffer.from(id));'),
+  });
+const KEYS = ['Buffer.from("k")', "crypto.randomBytes(32)"].map(withKey);
+const SETTINGS = ["process.env", "{ MODE: process.env.MODE }"].map((value) => inModule([value, "X.MODE;"]));
+
 const USES = [...WITH_STATE, ...WITHOUT_STATE];
 const SOURCES = [
   ...USES.map(inModule),
   ...USES.map(inField),
   ...[...ACCEPTED, ...UNKNOWN].map(alone),
   ...IMPURE.map(inPure),
+  ...KEYS,
+  ...SETTINGS,
 ];
 let verdicts: ReadonlyMap<string, PlainVerdict>;
 const verdictOn = (source: string): string => summarise(verdicts.get(`case${String(SOURCES.indexOf(source))}.ts`));
@@ -207,4 +220,16 @@ describe("a method", () => {
 
 it.each(IMPURE)("a pure function may not compute `%s`", (value) => {
   expect(verdictOn(inPure(value))).toContain("RVN274");
+});
+
+it("refuses a module's `CryptoKey` if its secret may be drawn", () => {
+  expect(KEYS.map(verdictOn)).toEqual(["id", "RVN315"]);
+});
+
+it("shares the environment if a call reads it through an alias, but not for a constant that was read from it", () => {
+  const shares = SETTINGS.map((source) => {
+    const verdict = verdicts.get(`case${String(SOURCES.indexOf(source))}.ts`);
+    return verdict?.kind === "proved" && verdict.service.readsEnvironment;
+  });
+  expect(shares).toEqual([true, undefined]);
 });

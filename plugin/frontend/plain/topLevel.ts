@@ -15,7 +15,7 @@ import { passesState } from "./copiedState.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { loadsAlike } from "./hiddenConstants.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
-import { isUncomparableObject } from "./hiddenState.ts";
+import { isUncomparableObject, mayBeDrawnKey } from "./hiddenState.ts";
 import { PROTOTYPE, reachableFrom, type SideEffect, type AbstractObject } from "./pointsTo/heap.ts";
 import type { Refusals } from "./refusals.ts";
 import { codeOf } from "./serviceClass.ts";
@@ -167,7 +167,7 @@ export class TopLevels {
     const isPrivate = hidesStatics || instances.some(hasPrivateNames);
     const isEqual = isPrivate && loadsAlike(facts) && !isWritten("call");
     if (isEqual) this.unwatched.add(variable);
-    const mayDiffer = isPrivate && !isEqual;
+    const mayDiffer = (isPrivate && !isEqual) || all.some((object) => mayBeDrawnKey(facts, object));
     const isUncomparable = mayDiffer || (all.some(isHiding) && !isData());
     if (isDrawn || isChanging || isUncomparable) {
       if (!values.every(({ kind }) => kind === "foreign") || !this.#forward(variable)) this.opaque.add(variable);

@@ -91,7 +91,11 @@ export type PartsByName = readonly (readonly [name: string | null, parts: StateP
 
 export type PlainRoute =
   /** The method uses one key, which the arguments determine. */
-  | ({ readonly kind: "key" } & OwnedKey)
+  | (OwnedKey & {
+      readonly kind: "key";
+      /** If the argument is undefined, the method draws its key, and the threads take the call in turn. */
+      readonly isOptional?: true;
+    })
   /** It uses no key, or only one that it draws. The threads take such calls in turn. */
   | { readonly kind: "any" }
   /** It is synchronous and changes nothing. One thread runs it on a copy of these fields, in their order of insertion. */

@@ -16,7 +16,7 @@ interface Frame {
   result?: { readonly value: unknown };
 }
 
-export type KeyFunction = (context: KeyContext, frame?: Frame) => unknown;
+export type InterpretedCode = (context: KeyContext, frame?: Frame) => unknown;
 
 type Callable = (this: unknown, ...operands: unknown[]) => unknown;
 type Properties = { readonly [name: PropertyKey]: unknown };
@@ -64,7 +64,7 @@ const LAZY: { readonly [operator: string]: (left: unknown) => boolean } = {
   "??": isNullish,
 };
 
-export function interpretKey(code: KeyCode): KeyFunction {
+export function interpretKey(code: KeyCode): InterpretedCode {
   switch (code[0]) {
     case "literal":
       return () => code[1];
@@ -156,7 +156,7 @@ function isNullish(value: unknown): boolean {
   return value === undefined || value === null;
 }
 
-function returns(statement: KeyFunction, context: KeyContext, frame: Frame | undefined): boolean {
+function returns(statement: InterpretedCode, context: KeyContext, frame: Frame | undefined): boolean {
   statement(context, frame);
   return frame?.result !== undefined;
 }
@@ -167,12 +167,12 @@ function variablesOf([, depth]: LocalCode, innermost: Frame | undefined): unknow
   return frame.variables;
 }
 
-function after(code: KeyCode, use: (value: unknown, frame: Frame | undefined) => unknown): KeyFunction {
+function after(code: KeyCode, use: (value: unknown, frame: Frame | undefined) => unknown): InterpretedCode {
   const operand = interpretKey(code);
   return (context, frame) => use(operand(context, frame), frame);
 }
 
-function interpretBinary(operator: string, left: KeyFunction, right: KeyFunction): KeyFunction {
+function interpretBinary(operator: string, left: InterpretedCode, right: InterpretedCode): InterpretedCode {
   const continues = LAZY[operator];
   const apply = BINARY[operator] as (left: unknown, right: unknown) => unknown;
   if (continues === undefined) return (context, frame) => apply(left(context, frame), right(context, frame));
@@ -205,7 +205,7 @@ function interpretProperty([kind, , named]: readonly ["get" | "get?", KeyCode, K
       : (object as Properties)[name(context, frame) as PropertyKey];
 }
 
-function interpretCall(callee: KeyCode, given: readonly KeyCode[], isOptional: boolean): KeyFunction {
+function interpretCall(callee: KeyCode, given: readonly KeyCode[], isOptional: boolean): InterpretedCode {
   const isMethod = callee[0] === "get" || callee[0] === "get?";
   const [first, operands] = [interpretKey(isMethod ? callee[1] : callee), interpretList(given)];
   const read = isMethod ? interpretProperty(callee) : undefined;

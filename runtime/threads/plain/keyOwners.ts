@@ -1,13 +1,13 @@
 /** Finds the text whose hash selects the thread of a key. It is text because a record does not tell `7` from `"7"`. */
-import { nodesOfKind, type KeyCode } from "../../../decorators/keyCode.ts";
+import { nodesOfKind } from "../../../decorators/keyCode.ts";
 import { codeOfTerm, type KeySegment, type KeyTerm } from "../../../decorators/keyTerm.ts";
 import type { OwnedKey } from "../../../decorators/plainService.ts";
-import { interpretKey, type KeyContext, type KeyFunction } from "./interpretKey.ts";
+import { interpretKey, type KeyContext, type InterpretedCode } from "./interpretKey.ts";
 
 interface Interpreted {
-  readonly key: KeyFunction;
+  readonly key: InterpretedCode;
   /** Present if the key is computed from an element of this list. */
-  readonly list: KeyFunction | undefined;
+  readonly list: InterpretedCode | undefined;
 }
 
 const interpreted = new WeakMap<KeyTerm, Interpreted>();
@@ -15,7 +15,7 @@ const interpreted = new WeakMap<KeyTerm, Interpreted>();
 function interpret(term: KeyTerm): Interpreted {
   const code = codeOfTerm(term);
   const [element] = nodesOfKind(code, "element");
-  return { key: interpretKey(code), list: element && interpretKey(element[1] as KeyCode) };
+  return { key: interpretKey(code), list: element && interpretKey(element[1]) };
 }
 
 export function segmentOf(key: unknown, segment: KeySegment | undefined): string {

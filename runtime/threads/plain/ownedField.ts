@@ -166,8 +166,16 @@ export class OwnedField implements Interceptor {
       },
       ownKeys: (target) => (this.select?.("list") as string[] | undefined) ?? Reflect.ownKeys(target),
       has: (target, key) => (check(key), key in target),
-      set: (target, key, value) => (check(key), this.noteStored(key), Reflect.set(target, key, value)),
-      deleteProperty: (target, key) => (check(key), this.noteDeleted(key), Reflect.deleteProperty(target, key)),
+      set: (target, key, value) => {
+        check(key);
+        this.noteStored(key);
+        return Reflect.set(target, key, value);
+      },
+      deleteProperty: (target, key) => {
+        check(key);
+        this.noteDeleted(key);
+        return Reflect.deleteProperty(target, key);
+      },
     });
   }
 }

@@ -35,7 +35,9 @@ function randomUUID(...options: Parameters<typeof drawId>): ReturnType<typeof dr
 }
 
 function randomBytes(size: number, callback?: (error: Error | null, bytes: Buffer) => void): Buffer | undefined {
-  return callback === undefined ? redraw(size, () => drawBytes(size)) : void drawBytes(size, callback);
+  if (callback === undefined) return redraw(size, () => drawBytes(size));
+  drawBytes(size, callback);
+  return undefined;
 }
 
 crypto.randomUUID = globalThis.crypto.randomUUID = randomUUID;

@@ -1,4 +1,7 @@
-/** Chooses the thread of each call of one method. The key comes from what was encoded, because a getter may give another result each time. */
+/**
+ * Chooses the thread of each call of one method. The key comes from what was encoded, because a getter may give another
+ * result each time.
+ */
 import { nodesOfKind } from "../../../decorators/keyCode.ts";
 import { codeOfTerm, printTerm } from "../../../decorators/keyTerm.ts";
 import type { WrittenPayload } from "../../schema/inputRules.ts";
@@ -22,7 +25,7 @@ export function routerOf(
   if (route.kind !== "key") return () => (turn = (turn + 1) % threads);
   const { key, segment } = route;
   const evaluate = ({ payload }: WrittenPayload): string =>
-    ownerText(route, { values: payload as Record<string, unknown>, inputs: description.keyInputs });
+    ownerText(route, { values: payload, inputs: description.keyInputs });
   if (!("path" in key) || segment !== undefined) {
     const isComputed = nodesOfKind(codeOfTerm(key), "call", "call?", "new").length > 0;
     const textOf = isComputed ? reportingCost(description, `${printTerm(key)} of ${method.name}`, evaluate) : evaluate;
@@ -32,6 +35,8 @@ export function routerOf(
     // Most keys are one property, which the outline has. Completing that would take a fifth of the call's time.
     const found = followPath(written.outline ?? written.payload, key.path);
     if (typeof found === "string" || typeof found === "number") return partitionOf(String(found), threads);
+    if (route.isOptional === true && followPath(written.payload, key.path) === undefined)
+      return (turn = (turn + 1) % threads);
     return partitionOf(evaluate(written), threads);
   };
 }

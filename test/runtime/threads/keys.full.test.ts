@@ -1,4 +1,5 @@
 import { service, stop, type RunningService } from "riven/runtime";
+import { partitionOf } from "../../../runtime/wire/routing/partitionOf.ts";
 import { Accounts } from "./keys/accounts.ts";
 import { Sessions } from "./keys/sessions.ts";
 
@@ -19,9 +20,10 @@ describe("computed keys and helper objects", () => {
   type Target = Accounts | RunningService<Accounts>;
   let running: RunningService<Accounts>;
   let plain: Accounts;
+  const lines: string[] = [];
 
   beforeAll(async () => {
-    running = await service(Accounts, { args: [OPTIONS], threads: 3, log: () => undefined });
+    running = await service(Accounts, { args: [OPTIONS], threads: 3, log: (line) => void lines.push(line) });
     plain = new Accounts(OPTIONS);
   });
 
@@ -31,7 +33,7 @@ describe("computed keys and helper objects", () => {
     expectSameOutcomes<Target>([plain, running], (target) => [
       ...NAMES.map((name) => () => target.register(` ${name}@Example.org`, name)),
       ...NAMES.map((name) => () => target.register(`${name.toUpperCase()}@example.org `, "another")),
-      () => target.namesOf(["EVE@example.org", "nobody", "ada@example.org"]),
+      () => target.namesOf(["EVE@example.org", "guest", "ada@example.org"]),
       () => target.emails(),
       () => target.countUsers(),
     ]));
@@ -43,6 +45,7 @@ describe("computed keys and helper objects", () => {
         () => target.hitHost(index % 3 === 0 ? name : `https://${name}/${String(index)}`),
         () => target.hitPair(index % 3 === 0 ? { from: name } : { from: "all", to: name }),
         () => target.hitSigned(name),
+        () => target.hitClass(name + "!".repeat(index % 3)),
       ]),
       () => target.mostHit(),
     ]));
@@ -63,6 +66,17 @@ describe("computed keys and helper objects", () => {
         () => target.read(`${name}/a/b`),
       ]),
     ));
+
+  it("spreads the keys that it draws in place of an argument", async () => {
+    const codes = await Promise.all([...NAMES, ...NAMES].map((name, index) => running.link(name, NAMES[index])));
+    expect(await Promise.all(codes.map((code) => running.follow(code)))).toEqual([...NAMES, ...NAMES]);
+    expect(new Set(codes.slice(NAMES.length).map((code) => partitionOf(code, 3))).size).toBe(3);
+  });
+
+  it("logs once that a key is slow", async () => {
+    await Promise.all([...NAMES, ...NAMES, ...NAMES].map((name) => running.hitSlowly(name)));
+    expect(lines.filter((line) => line.includes("of hitSlowly takes"))).toHaveLength(1);
+  });
 
   it("finds the entries under keys that it has computed from drawn values", async () => {
     const tokens = await Promise.all(NAMES.flatMap((name) => [running.logIn(name), running.invite(name)]));
@@ -94,7 +108,7 @@ describe("sweeps", () => {
       ...["b", "10", "a", "9", "c"].map((id) => () => target.note(id, id)),
       () => target.openAll(sessions),
       () => target.ids(),
-      () => target.takeAll(["gus", "nobody", "bob", "gus", "fay"]),
+      () => target.takeAll(["gus", "guest", "bob", "gus", "fay"]),
       () => target.expire(-1),
       () => target.expire(1),
       () => target.closeAll(),

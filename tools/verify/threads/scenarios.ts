@@ -82,7 +82,7 @@ function variantsOf(key: unknown): readonly unknown[] {
 }
 
 function pathsIn(term: KeyTerm): readonly (readonly string[])[] {
-  if ("code" in term) return nodesOfKind(term.code, "argument").map(([, name]) => [String(name)]);
+  if ("code" in term) return nodesOfKind(term.code, "argument").map(([, name]) => [name]);
   return "path" in term ? [term.path] : term.join.flatMap((part) => (typeof part === "string" ? [] : pathsIn(part)));
 }
 

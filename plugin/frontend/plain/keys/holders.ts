@@ -24,7 +24,7 @@ export interface KeyedCollection {
   readonly value: ts.Node;
 }
 
-export interface Holder {
+export interface StateHolder {
   /** Empty for the service. */
   readonly path: string;
   /** The expression that creates it, or the class of the service. */
@@ -40,14 +40,14 @@ export interface Holder {
 }
 
 export interface StateLayout {
-  readonly holders: ReadonlyMap<string, Holder>;
+  readonly holders: ReadonlyMap<string, StateHolder>;
   readonly keyed: ReadonlyMap<string, KeyedCollection>;
 }
 
 /** With one of these, a loop over a subclass would not list its entries. */
 const LISTING_MEMBERS = ["size", "keys", "values", "entries", "forEach", "clear", "@@"];
 
-export function pathIn({ path }: Pick<Holder, "path">, name: string): string {
+export function pathIn({ path }: Pick<StateHolder, "path">, name: string): string {
   return path === "" ? name : `${path}.${name}`;
 }
 
@@ -58,7 +58,7 @@ export function findStateLayout(facts: ServiceFacts, memos: ReadonlySet<ts.Node>
 }
 
 class LayoutSearch implements StateLayout {
-  readonly holders = new Map<string, Holder>();
+  readonly holders = new Map<string, StateHolder>();
   readonly keyed = new Map<string, KeyedCollection>();
   readonly #active = new Set<ts.Node>();
 
@@ -68,7 +68,7 @@ class LayoutSearch implements StateLayout {
     private readonly memos: ReadonlySet<ts.Node>,
   ) {
     const { node, classes, members } = facts.service;
-    const service: Holder = { path: "", node, classes, members, fields: new Map(), given: new Map() };
+    const service: StateHolder = { path: "", node, classes, members, fields: new Map(), given: new Map() };
     this.holders.set("", service);
     this.#addFields(service);
   }
@@ -93,7 +93,7 @@ class LayoutSearch implements StateLayout {
     });
   }
 
-  #addFields(holder: Holder): void {
+  #addFields(holder: StateHolder): void {
     const values = [...holder.members.keys()].flatMap((name) => {
       const value = name.includes(".") ? undefined : this.#valueOf(holder, name);
       return value === undefined ? [] : [{ name, value }];
@@ -108,7 +108,7 @@ class LayoutSearch implements StateLayout {
   }
 
   /** Returns the expression or the parameter from which a field gets its only value. */
-  #valueOf({ node, classes, members }: Holder, name: string): ts.Node | undefined {
+  #valueOf({ node, classes, members }: StateHolder, name: string): ts.Node | undefined {
     const [declaration, other] = members.get(name) ?? [];
     if (declaration === undefined || other !== undefined) return undefined;
     if (!ts.isPropertyDeclaration(declaration) && !ts.isParameter(declaration)) return undefined;
@@ -130,7 +130,7 @@ class LayoutSearch implements StateLayout {
   }
 
   /** Returns the path of the holder that an expression of a constructor names. */
-  #sharedBy(holder: Holder, value: ts.Node): string | undefined {
+  #sharedBy(holder: StateHolder, value: ts.Node): string | undefined {
     const isOfThis = isAccess(value) && value.expression.kind === ts.SyntaxKind.ThisKeyword;
     const meaning = ts.isIdentifier(value) ? this.facts.pointsTo.variables.meaningOf(value) : value;
     const ofParameter = typeof meaning === "object" ? holder.given.get(meaning) : undefined;
@@ -138,7 +138,7 @@ class LayoutSearch implements StateLayout {
     return path !== undefined && this.holders.has(path) ? path : undefined;
   }
 
-  #add(holder: Holder, name: string, value: ts.Node): string | undefined {
+  #add(holder: StateHolder, name: string, value: ts.Node): string | undefined {
     if (this.memos.has(value)) return undefined;
     const path = pathIn(holder, name);
     const kind = this.#emptyCollection(value);
@@ -150,13 +150,21 @@ class LayoutSearch implements StateLayout {
     return path;
   }
 
-  #addHelper(creator: Holder, path: string, node: ts.NewExpression): boolean {
+  #addHelper(creator: StateHolder, path: string, node: ts.NewExpression): boolean {
     const { classes, base } = this.#lineageOf(node.expression);
     const [own] = classes;
     const kind = base && this.facts.libraryNameOf(base);
     const isCollection = kind === "Map" || kind === "Set";
-    if (own === undefined || this.#active.has(own) || (base !== undefined && !isCollection)) return false;
-    const helper: Holder = { path, node, classes, members: membersOf(classes), fields: new Map(), given: new Map() };
+    const hasForeignBase = base !== undefined && !isCollection;
+    if (own === undefined || this.#active.has(own) || hasForeignBase) return false;
+    const helper: StateHolder = {
+      path,
+      node,
+      classes,
+      members: membersOf(classes),
+      fields: new Map(),
+      given: new Map(),
+    };
     const operands = node.arguments?.some(ts.isSpreadElement) === false ? node.arguments : [];
     for (const [index, parameter] of (constructorsOf(classes)[0]?.parameters ?? []).entries()) {
       const operand = operands[index];
@@ -173,7 +181,7 @@ class LayoutSearch implements StateLayout {
   }
 
   /** It must begin empty, and calls must change its entries and none of its fields. */
-  #isKeyedSubclass({ classes, members }: Holder, node: ts.NewExpression): boolean {
+  #isKeyedSubclass({ classes, members }: StateHolder, node: ts.NewExpression): boolean {
     const constructors = constructorsOf(classes);
     const given: readonly ts.Node[] = node.arguments ?? [];
     const last = constructors.at(-1);
@@ -187,13 +195,9 @@ class LayoutSearch implements StateLayout {
       content === undefined ||
       omitted?.slice(given.length).some((parameter) => parameter === meaning && !parameter.initializer) === true;
     const changes = this.#writesTo(node, "call");
-    return (
-      isEmpty &&
-      changes.length > 0 &&
-      changes.every(({ name }) => name === ELEMENTS) &&
-      this.#writesTo(node, "construct").every(({ name }) => name !== ELEMENTS) &&
-      !LISTING_MEMBERS.some((name) => members.has(name))
-    );
+    const staysEmpty = isEmpty && this.#writesTo(node, "construct").every(({ name }) => name !== ELEMENTS);
+    const changesOnlyEntries = changes.length > 0 && changes.every(({ name }) => name === ELEMENTS);
+    return staysEmpty && changesOnlyEntries && !LISTING_MEMBERS.some((name) => members.has(name));
   }
 
   /** `base` is the first class that the project does not declare. */
@@ -228,7 +232,7 @@ function constructorsOf(classes: readonly ts.ClassDeclaration[]): readonly ts.Co
   return classes.flatMap(({ members }) => members.filter(ts.isConstructorDeclaration).filter(({ body }) => body));
 }
 
-function membersOf(classes: readonly ts.ClassDeclaration[]): Holder["members"] {
+function membersOf(classes: readonly ts.ClassDeclaration[]): StateHolder["members"] {
   const members = new Map<string, ts.NamedDeclaration[]>();
   for (const member of classes.flatMap((owner) => owner.members.filter((own) => !isErased(own) && !isStatic(own)))) {
     const declared = ts.isConstructorDeclaration(member)

@@ -29,7 +29,7 @@ export function findThrow(
 ): ts.Node | undefined {
   const { callees, effects } = facts.pointsTo.heap;
   const isCaught = (node: ts.Node): boolean =>
-    ts.isBlock(node) && ts.isTryStatement(node.parent) && node.parent.tryBlock === node && !!node.parent.catchClause;
+    ts.isTryStatement(node.parent) && node.parent.tryBlock === node && node.parent.catchClause !== undefined;
   const reached = new Set([root]);
   for (const code of reached)
     for (const node of nodesIn(code, (inner) => !isCaught(inner) && !ts.isDecorator(inner))) {
@@ -59,7 +59,8 @@ function isTotalCall(call: ts.CallExpression | ts.NewExpression, facts: ServiceF
   const name = (isAccess(callee) && accessedName(callee)) || "";
   const isChecked = CHECKING_METHODS.test(name) && first !== undefined && !ts.isLiteralExpression(first);
   const lacksStart = name.startsWith("reduce") && second === undefined;
-  return TOTAL_CLASSES.test(owner) && !PARTIAL_METHODS.test(name) && !isChecked && !lacksStart;
+  const isPartial = PARTIAL_METHODS.test(name) || isChecked || lacksStart;
+  return TOTAL_CLASSES.test(owner) && !isPartial;
 }
 
 /** `JSON.stringify` refuses a bigint and a cycle. */
@@ -86,7 +87,8 @@ function mayFail(node: ts.Node, facts: ServiceFacts, isPresent: (node: ts.Node) 
       (checker.getTypeAtLocation(node).flags & ts.TypeFlags.BigIntLike) !== 0 && !ts.isLiteralExpression(node.right)
     );
   const isPattern = ts.isVariableDeclaration(node) && !ts.isIdentifier(node.name);
-  const isOpened = (isAccess(node) && !node.questionDotToken) || ts.isForOfStatement(node) || ts.isSpreadElement(node);
+  const isIterated = ts.isForOfStatement(node) || ts.isSpreadElement(node);
+  const isOpened = isIterated || (isAccess(node) && !node.questionDotToken);
   const whole = isPattern ? node.initializer : isOpened && node.expression;
   return whole !== undefined && whole !== false && mayBeMissing(whole, node, facts, isPresent);
 }
@@ -104,7 +106,8 @@ function mayBeMissing(
   const isNullable = membersOf(checker.getTypeAtLocation(node)).some(
     ({ flags }) => flags & (ts.TypeFlags.Undefined | ts.TypeFlags.Null),
   );
-  if (isAny(node, checker) || (isWrapper(written) && isNullable && !ts.isOptionalChain(written))) return true;
+  const isAsserted = isWrapper(written) && isNullable && !ts.isOptionalChain(written);
+  if (isAsserted || isAny(node, checker)) return true;
   // Without `noUncheckedIndexedAccess`, the type of an element does not say that it may be absent.
   if (ts.isElementAccessExpression(node)) return isUnchecked(node, checker) && !isTested(node.expression, use);
   const variable = ts.isIdentifier(node) ? facts.pointsTo.variables.meaningOf(node) : undefined;
@@ -115,7 +118,9 @@ function mayBeMissing(
 function isUnchecked({ expression, argumentExpression }: ts.ElementAccessExpression, checker: ts.TypeChecker): boolean {
   const type = checker.getTypeAtLocation(expression);
   const index = checker.getTypeAtLocation(argumentExpression);
-  return !membersOf(index).every((name) => name.isLiteral() && type.getProperty(String(name.value)) !== undefined);
+  const isDeclared = (name: ts.Type): boolean =>
+    (name.isStringLiteral() || name.isNumberLiteral()) && type.getProperty(String(name.value)) !== undefined;
+  return !membersOf(index).every(isDeclared);
 }
 
 /** Tests whether an earlier condition of the same function looks at a value, at its `length`, or for a key in it. */
@@ -128,13 +133,9 @@ function isTested(value: ts.Node, use: ts.Node): boolean {
     if (isAccess(parent)) return /^(?:length|size|has)$/.test(accessedName(parent) ?? "") && !encloses(node, use);
     if (ts.isIfStatement(parent) || ts.isWhileStatement(parent)) return parent.expression === node;
     if (ts.isBinaryExpression(parent)) return /^(?:&&|[=!]==?|in)$/.test(parent.operatorToken.getText());
-    return (
-      ts.isPrefixUnaryExpression(parent) ||
-      ts.isTypeOfExpression(parent) ||
-      (ts.isConditionalExpression(parent) && parent.condition === node)
-    );
+    if (ts.isConditionalExpression(parent)) return parent.condition === node;
+    return ts.isPrefixUnaryExpression(parent) || ts.isTypeOfExpression(parent);
   };
-  return nodesIn(code).some(
-    (node) => node.end <= use.pos && node.kind === source.kind && node.getText() === text && isTest(node),
-  );
+  const isSame = (node: ts.Node): boolean => node.kind === source.kind && node.getText() === text;
+  return nodesIn(code).some((node) => node.end <= use.pos && isSame(node) && isTest(node));
 }

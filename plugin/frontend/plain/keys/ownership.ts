@@ -12,7 +12,7 @@ import type { StateUse } from "./uses.ts";
 
 export type KeyUse = Extract<StateUse, { kind: "key" }>;
 
-export interface Ownership {
+export interface OwnedUses {
   /** The key by which the call is routed, with a use of it. */
   readonly main: { readonly use: KeyUse; readonly key: OwnedKey } | undefined;
   readonly owned: ReadonlySet<StateUse>;
@@ -53,8 +53,18 @@ export class KeyOwners {
     return values.length > 0 && values.every((value) => drawnTermOf(value) !== undefined);
   }
 
+  /** Tests for `alias ?? randomUUID()` in all uses, where `undefined` is never the key. */
+  drawsWithoutArgument(uses: readonly KeyUse[]): boolean {
+    const { checker } = this.terms.search.facts.service.open;
+    const isDefined = ({ flags }: ts.Type): boolean =>
+      (flags & (ts.TypeFlags.StringLike | ts.TypeFlags.NumberLike)) !== 0;
+    return uses.every(
+      (use) => this.valuesOf(use).some(drawnTermOf) && membersOf(checker.getTypeAtLocation(use.key)).every(isDefined),
+    );
+  }
+
   /** @param isPreferred Selects the key of the call, if it uses several. */
-  ownershipOf(uses: readonly KeyUse[], isPreferred: (term: KeyTerm) => boolean): Ownership {
+  ownershipOf(uses: readonly KeyUse[], isPreferred: (term: KeyTerm) => boolean): OwnedUses {
     const whole = this.#byWholeKey(uses, isPreferred);
     return (whole.owned.size < uses.length ? this.#byLead(uses) : undefined) ?? whole;
   }
@@ -78,7 +88,7 @@ export class KeyOwners {
     return { key, ...(segment && { segment }) };
   }
 
-  #byWholeKey(uses: readonly KeyUse[], isPreferred: (term: KeyTerm) => boolean): Ownership {
+  #byWholeKey(uses: readonly KeyUse[], isPreferred: (term: KeyTerm) => boolean): OwnedUses {
     const routable = uses.flatMap((use) => {
       const value = onlyValueOf(this.valuesOf(use).filter((other) => drawnTermOf(other) === undefined));
       const term = value && !this.isObject(use) ? termOf(value) : undefined;
@@ -109,7 +119,7 @@ export class KeyOwners {
     return lead && { ...lead, uses: others };
   }
 
-  #byLead(uses: readonly KeyUse[]): Ownership | undefined {
+  #byLead(uses: readonly KeyUse[]): OwnedUses | undefined {
     const shared = this.#leadOf(uses);
     const [use] = shared?.uses ?? [];
     if (shared === undefined || use === undefined || !this.segments.has(shared.segments)) return undefined;

@@ -2,7 +2,7 @@
  * Finds the assignments that precede a use of a variable, where the source shows their order.
  *
  *     email = email.trim();
- *     if (!email) email = "nobody";
+ *     if (!email) email = "guest";
  *     this.users.get(email);
  */
 import { ts } from "ts-morph";

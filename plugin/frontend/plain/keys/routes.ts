@@ -19,7 +19,7 @@ import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
 import { hasCopyableEntries } from "./copyableEntries.ts";
-import type { Holder } from "./holders.ts";
+import type { StateHolder } from "./holders.ts";
 import { KeyOwners, type KeyUse } from "./ownership.ts";
 import { Spanning } from "./spanning.ts";
 import { nameOfTerm, sourceOfTerm, termOf } from "./symbolicValues.ts";
@@ -55,7 +55,7 @@ export class MethodRoutes {
     });
     this.#owners = new KeyOwners(this.#terms);
     this.#spanning = new Spanning(this.#terms, this.#owners.segments);
-    const walk = (name: string, code: FunctionCode, self: Holder | undefined): Walked => {
+    const walk = (name: string, code: FunctionCode, self: StateHolder | undefined): Walked => {
       const scope = search.createScope(code, undefined, undefined, self);
       this.#terms.roots.set(scope, parameters.ofMethods.get(name) ?? []);
       return { name, code, scope, uses: search.usesIn(code, scope) };
@@ -248,7 +248,8 @@ export class MethodRoutes {
             help: "remove `by`, or name this key in it.",
           },
         );
-      return { kind: "key", ...main.key };
+      const isOptional = this.#owners.drawsWithoutArgument(uses.filter(isKeyUse));
+      return { kind: "key", ...main.key, ...(isOptional && { isOptional }) };
     }
     const route = this.#spanningRoute(method, uses);
     if (route !== undefined) return route;
@@ -264,7 +265,7 @@ export class MethodRoutes {
     if (given === undefined) return true;
     const pathsIn = (part: string | KeyTerm): readonly (readonly string[])[] => {
       if (typeof part === "string") return [];
-      if ("code" in part) return nodesOfKind(part.code, "argument").map(([, name]) => [String(name)]);
+      if ("code" in part) return nodesOfKind(part.code, "argument").map(([, name]) => [name]);
       return "path" in part ? [part.path] : part.join.flatMap(pathsIn);
     };
     // The columns of a method with one object as its parameter are the properties of that object.
@@ -354,7 +355,7 @@ export class MethodRoutes {
 
   #explainKey({ key, scope }: KeyUse): DiagnosticDetails {
     const terms = this.#terms;
-    terms.forgetObstacle();
+    terms.forgetBlocker();
     const [value] = terms.termsOf(key, scope);
     const term = value && termOf(value);
     if (term !== undefined && sourceOfTerm(term) === "element")
@@ -362,14 +363,14 @@ export class MethodRoutes {
         label: "each element of this list has a key of its own",
         help: "let the method take one element, and call it for each with `Promise.all`. Or keep one synchronous loop over an array parameter, whose rounds use only the key of their element, and do not end the loop.",
       };
-    const { node = key, helper } = terms.obstacle ?? {};
+    const { node = key, helper } = terms.blocker ?? {};
     const span = spanOf(node, this.facts.service.open.root);
     return {
       label: "this is not known before the call",
       related: node === key ? [] : [{ message: "the caller cannot evaluate this", span }],
       help:
         helper === undefined
-          ? "compute the key from the arguments and the settings alone, in one expression or in a function, or draw it with `randomUUID()`. If it comes from an entry, the clock or a handle, let one method return it, and pass it to a second."
+          ? "compute the key from the arguments and the settings alone, in one expression or in an exported function, or draw it with `randomUUID()` into a constant. If it comes from an entry, the clock or a handle, let one method return it, and pass it to a second."
           : `export \`${helper}\`, so that the caller can run it.`,
     };
   }

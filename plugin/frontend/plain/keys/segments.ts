@@ -51,7 +51,9 @@ export function sharedLead(keys: readonly UsedKey[]): SharedLead | undefined {
     const template = templateOf(value);
     return template === undefined ? [] : [{ field, ...template }];
   });
-  const separators = new Set(templates.flatMap(({ before, after }) => [...before.slice(-1), ...(after?.[0] ?? "")]));
+  const separators = new Set(
+    templates.flatMap(({ before, after }) => [before.at(-1), after?.at(0)].filter((unit) => unit !== undefined)),
+  );
   const [[separator], lead] = [separators, templates[0]?.lead];
   if (lead === undefined || separator === undefined || separators.size > 1) return undefined;
   if (templates.length < keys.length || templates.some((other) => nameOfTerm(other.lead) !== nameOfTerm(lead)))

@@ -160,9 +160,9 @@ export class Spanning {
       const isAppended = nodesIn(loop).every(
         (node) => terms.search.declarationOf(node) !== output || isAppending(node, checker),
       );
+      const isOnlyFilledByLoop = !isFilled && isAppended;
       const isSimple =
-        !isFilled &&
-        isAppended &&
+        isOnlyFilledByLoop &&
         encloses(code, value) &&
         before.every((statement) => this.#isRepeatable(statement, scope));
       return isSimple && iteration && this.areIndependent(loop, iteration, scope, new Set([output as ts.Node]))

@@ -15,6 +15,7 @@ import { isAccess, isUnused, isUpdate } from "../../desugar/nodes.ts";
 import { unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
+import { ARGUMENT, type SideEffect } from "../pointsTo/heap.ts";
 import { initializerOf, type FunctionCode } from "../serviceClass.ts";
 import { findThrow } from "./mayThrow.ts";
 import type { KeyOwners, KeyUse } from "./ownership.ts";
@@ -70,11 +71,11 @@ export class Sweep {
       return undefined;
     const sends = !isTimer && this.#sending.length > 0;
     const split = this.#split;
-    if (split !== undefined && (this.#steps > 0 || (result === "list" && this.#needsOneRun) || isTimer))
-      return undefined;
     const isOrdered = sends || result === "list";
-    if (isOrdered && split === undefined && (this.#needsOneRun || new Set(this.#sending).size < this.#sending.length))
-      return undefined;
+    const isReplayed = split === undefined ? isOrdered : result === "list";
+    const sendsTwice = new Set(this.#sending).size < this.#sending.length;
+    if (isReplayed && (this.#needsOneRun || sendsTwice)) return undefined;
+    if (split !== undefined && (this.#steps > 0 || isTimer)) return undefined;
     const combined = result ?? (results.some((kind) => kind !== "none") ? "same" : undefined);
     return {
       kind: "each",
@@ -91,7 +92,8 @@ export class Sweep {
     if (!parameters.every((parameter) => this.#isUniform(parameter, scope))) return false;
     const returns = (value: ts.Expression | undefined): boolean => {
       if (isReturned) return this.#isResult(value, scope, depth);
-      return value === undefined || this.#isCount(value, scope) || this.#isListed(value, scope) || isStatement(value);
+      if (value === undefined) return true;
+      return this.#isCount(value, scope) || this.#isListed(value, scope) || isStatement(value);
     };
     const isStatement = (node: ts.Node | undefined): boolean => {
       if (node === undefined) return true;
@@ -219,7 +221,8 @@ export class Sweep {
     return nodesIn(node).filter((name) => {
       const variable = this.#variableAt(name);
       const isDeclared = variable === name.parent && (variable as ts.VariableDeclaration).name === name;
-      return variable !== undefined && !isDeclared && (this.#counters.has(variable) || this.#lists.has(variable));
+      if (variable === undefined || isDeclared) return false;
+      return this.#counters.has(variable) || this.#lists.has(variable);
     });
   }
 
@@ -227,6 +230,10 @@ export class Sweep {
   #isUniform(node: ts.Node, scope: Scope): boolean {
     const { facts } = this.terms.search;
     const isUniform = this.#sharesIn(node).length === 0 && this.spanning.isInert(node, scope);
+    // A second run would find the changed argument.
+    const changesArgument = ({ kind, objects }: SideEffect): boolean =>
+      kind === "write" && [...objects].some(({ name }) => name === ARGUMENT);
+    if (isUniform) this.#needsOneRun ||= facts.effectsOf(node).some(changesArgument);
     // The later loops would have to stop, and the earlier ones to end first.
     if (isUniform && this.#steps > 0) this.#needsOneRun ||= findThrow(node, facts, () => false) !== undefined;
     return isUniform;
@@ -268,8 +275,7 @@ export class Sweep {
 
   #noteEffects(loop: ts.Node, scope: Scope, step: number, finds: (use: KeyUse) => boolean): void {
     const { search } = this.terms;
-    const isSend = ({ kind, objects }: { kind: string; objects: ReadonlySet<unknown> }): boolean =>
-      kind === "send" || (kind === "sink" && objects.size > 0);
+    const isSend = ({ kind, objects }: SideEffect): boolean => kind === "send" || (kind === "sink" && objects.size > 0);
     if (search.facts.effectsOf(loop).some(isSend)) this.#sending.push(step);
     const present = search.usesIn(loop, scope).filter((use) => use.kind === "key" && finds(use));
     this.thrower ??= findThrow(loop, search.facts, (node) => present.some((use) => use.node === node));
@@ -283,7 +289,8 @@ export class Sweep {
     const uses = search.usesIn(loop, scope).filter(({ kind }) => kind !== "alias");
     const keys = uses.filter((use) => use.kind === "key");
     const [first] = keys;
-    if (list?.kind !== "path" || first === undefined || keys.length < uses.length || this.#split) return false;
+    if (list?.kind !== "path" || this.#split !== undefined) return false;
+    if (first === undefined || keys.length < uses.length) return false;
     const values = owners.valuesOf(first);
     const value = onlyValueOf(values);
     const key = value && termOf(value);

@@ -61,7 +61,7 @@ export class TermSearch implements TranslationContext {
   readonly uses: StateUse[] = [];
   readonly imports = new Map<string, ModuleExport>();
   /** The first reason why an expression has no code, or one that an export would remove. */
-  obstacle: Untranslatable | undefined;
+  blocker: Untranslatable | undefined;
   readonly #active = new Map<ts.Node, Set<Scope>>();
   readonly #assumed = new Set<string>();
   readonly #holding = new Map<string, boolean>();
@@ -89,8 +89,8 @@ export class TermSearch implements TranslationContext {
     return terms.some(isChanged) ? UNKNOWN : terms;
   }
 
-  forgetObstacle(): void {
-    this.obstacle = undefined;
+  forgetBlocker(): void {
+    this.blocker = undefined;
   }
 
   /** Names an expression by its code, or else returns `otherwise`. */
@@ -108,7 +108,7 @@ export class TermSearch implements TranslationContext {
       return new KeyTranslator(this, scope).translate(node);
     } catch (error) {
       if (!(error instanceof Untranslatable)) throw error;
-      if (this.obstacle === undefined || error.helper !== undefined) this.obstacle = error;
+      if (this.blocker === undefined || error.helper !== undefined) this.blocker = error;
       return undefined;
     }
   }
@@ -220,7 +220,7 @@ export class TermSearch implements TranslationContext {
     const name = search.facts.libraryNameOf(callee);
     const site = `${String(node.pos)} in ${String(scope.id)}`;
     if (name === RANDOM_UUID) return computed(["drawn", site], node);
-    const size = name === RANDOM_BYTES && first && node.arguments.length === 1 && this.#numberOf(first);
+    const size = name === RANDOM_BYTES && node.arguments.length === 1 && this.#numberOf(first as ts.Expression);
     if (typeof size === "number") return computed(["drawn", site, size], node);
     if (name === "String" && first !== undefined) return join([next(first)]);
     if (name === "Object.freeze" && first !== undefined) return next(first);
@@ -275,8 +275,9 @@ export class TermSearch implements TranslationContext {
     const test = condition === undefined ? (["literal", true] as const) : this.operandOf(condition, scope);
     const isChoice = operator === "" || DEFAULTING.has(assignment.operatorToken.kind);
     const either = isChoice ? [...before, ...value] : UNKNOWN;
-    if (old === undefined || right === undefined || test === undefined || onlyValueOf(either)) return either;
-    if (isChoice && nodesOfKind(right, "drawn").length > 0) return either;
+    if (old === undefined || right === undefined || test === undefined) return either;
+    const choosesDraw = isChoice && nodesOfKind(right, "drawn").length > 0;
+    if (choosesDraw || onlyValueOf(either) !== undefined) return either;
     const updated: KeyCode = operator === "" ? right : ["binary", operator, old, right];
     return computed(["if", test, updated, old], assignment, assignment.left.getText());
   }
@@ -363,7 +364,8 @@ export class TermSearch implements TranslationContext {
     const variable = search.declarationOf(node);
     const value =
       variable && ts.getCombinedNodeFlags(variable) & ts.NodeFlags.Const ? initializerOf(variable) : undefined;
-    if (variable === undefined || !value || scopeOf(variable, scope) !== scope || value.end > node.pos) return UNKNOWN;
+    if (variable === undefined || value === undefined) return UNKNOWN;
+    if (scopeOf(variable, scope) !== scope || value.end > node.pos) return UNKNOWN;
     const users = nodesIn(ownerOf(variable))
       .filter((mention) => mention.parent !== variable && search.declarationOf(mention) === variable)
       .map(({ parent }) => parent);
@@ -579,17 +581,13 @@ function computed(code: KeyCode, origin: ts.Node, source = origin.getText().repl
 }
 
 function isBound(site: ts.Node | undefined): boolean {
-  return (
-    site !== undefined &&
-    ts.isCallExpression(site) &&
-    isAccess(site.expression) &&
-    accessedName(site.expression) === "bind"
-  );
+  const callee = site !== undefined && ts.isCallExpression(site) ? site.expression : undefined;
+  return callee !== undefined && isAccess(callee) && accessedName(callee) === "bind";
 }
 
 /** Returns the result of a function that does nothing else. */
 function onlyResultOf({ body, asteriskToken }: FunctionCode): ts.Expression | undefined {
   if (!ts.isBlock(body)) return body;
-  const [only, other] = body.statements;
-  return only && !other && !asteriskToken && ts.isReturnStatement(only) ? only.expression : undefined;
+  const [only, other] = asteriskToken === undefined ? body.statements : [];
+  return only && !other && ts.isReturnStatement(only) ? only.expression : undefined;
 }

@@ -98,7 +98,8 @@ export class KeyTranslator {
 
   /** A write is harmless if its target is new, and every value from outside is known to be unchanged. */
   #isHarmless({ kind, phase }: SideEffect): boolean {
-    if (phase !== "call") return kind !== "draw" && kind !== "clock" && (phase === "pure" || kind !== "foreign");
+    if (kind === "draw" || kind === "clock") return false;
+    if (phase !== "call") return phase === "pure" || kind !== "foreign";
     // The code of a method's operand runs once for each use, so it makes other objects each time.
     if (kind === "compare") return this.#frame !== undefined;
     return ["name", "capture", "throw", "write"].includes(kind);
@@ -412,6 +413,19 @@ export class KeyTranslator {
     return ts.isPrefixUnaryExpression(node) ? updated : ["binary", "-", updated, ["literal", step]];
   }
 
+  /** A `break` has no translation, so each clause returns, throws, or falls through. */
+  #switch({ expression, caseBlock: { clauses } }: ts.SwitchStatement): KeyCode {
+    const [tested, isEntered] = [this.#temporary(), this.#temporary()];
+    const steps = clauses.map((clause): KeyCode => {
+      if (ts.isDefaultClause(clause) && clause !== clauses.at(-1)) throw new Untranslatable(clause);
+      const body: KeyCode = ["block", ...clause.statements.map((statement) => this.#statement(statement))];
+      if (ts.isDefaultClause(clause)) return body;
+      const matches: KeyCode = ["binary", "===", tested, this.#operand(clause.expression)];
+      return ["if", ["set", isEntered, ["binary", "||", isEntered, matches]], body, NOTHING];
+    });
+    return ["block", ["set", tested, this.#operand(expression)], ["set", isEntered, ["literal", false]], ...steps];
+  }
+
   #statement(node: ts.Node | undefined): KeyCode {
     const value = (expression: ts.Expression | undefined): KeyCode =>
       expression === undefined ? UNDEFINED : this.#operand(expression);
@@ -425,6 +439,7 @@ export class KeyTranslator {
       return ["block", ...node.declarations.map((variable) => this.#bind(variable, value(variable.initializer)))];
     if (ts.isIfStatement(node))
       return ["if", value(node.expression), this.#statement(node.thenStatement), this.#statement(node.elseStatement)];
+    if (ts.isSwitchStatement(node)) return this.#switch(node);
     if (ts.isForStatement(node) && node.condition !== undefined) {
       const start = this.#statement(node.initializer);
       const round: KeyCode = ["block", this.#statement(node.statement), value(node.incrementor)];

@@ -20,7 +20,7 @@ import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
 import { isThisName } from "../pointsTo/operations.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
 import { codeOf, initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
-import type { Holder } from "./holders.ts";
+import type { StateHolder } from "./holders.ts";
 
 /** An expression, with the activation in which it is evaluated. */
 export interface ScopedExpression {
@@ -40,7 +40,7 @@ export interface Scope {
   /** The call that has created it. */
   readonly site: ts.Node | undefined;
   /** The holder that is its `this`. */
-  readonly self: Holder | undefined;
+  readonly self: StateHolder | undefined;
   /** The parameters that hold a keyed field or a holder, with the path of that. */
   readonly aliases: Map<ts.Node, string>;
   readonly entered: Map<ts.Node, Scope>;
@@ -141,7 +141,7 @@ export class UseSearch {
     return path !== undefined && this.facts.keyed.has(path) ? path : undefined;
   }
 
-  holderOf(node: ts.Expression, scope: Scope | undefined): Holder | undefined {
+  holderOf(node: ts.Expression, scope: Scope | undefined): StateHolder | undefined {
     const path = this.#pathOf(node, scope);
     return path === undefined ? undefined : this.facts.holders.get(path);
   }
@@ -172,7 +172,7 @@ export class UseSearch {
   }
 
   /** Lists the declarations that `holder.name` or `super.name` selects. */
-  #membersOf(access: MemberAccess, { classes, members }: Holder): readonly ts.NamedDeclaration[] {
+  #membersOf(access: MemberAccess, { classes, members }: StateHolder): readonly ts.NamedDeclaration[] {
     const name = accessedName(access) ?? "?";
     const depthOf = (member: ts.Node | undefined): number =>
       classes.findIndex((owner) => member && encloses(owner, member));
@@ -201,7 +201,7 @@ export class UseSearch {
   }
 
   /** Returns the holder on which a call or an access runs its code. */
-  #receiverAt(site: ts.Node, scope: Scope): Holder | undefined {
+  #receiverAt(site: ts.Node, scope: Scope): StateHolder | undefined {
     const callee = ts.isCallExpression(site) ? unwrapped(site.expression) : site;
     if (!isAccess(callee))
       return ts.isCallOrNewExpression(site) || !isAccess(site.parent)
@@ -309,8 +309,10 @@ export class UseSearch {
         : this.#leak(path, written, scope);
     }
     const isReceiver = isAccess(parent) && parent.expression === node;
-    if (holder !== undefined && isReceiver && (!isKeyed || this.#membersOf(parent, holder).length > 0))
-      return this.#visitMember(holder, parent, scope);
+    if (holder !== undefined && isReceiver) {
+      const isOfCollection = isKeyed && this.#membersOf(parent, holder).length === 0;
+      if (!isOfCollection) return this.#visitMember(holder, parent, scope);
+    }
     if (ts.isVariableDeclaration(parent) && parent.parent.flags & ts.NodeFlags.Const)
       return this.#alias(path, parent, scope);
     if (holder !== undefined && this.#isKnownUse(path, node, scope)) return;
@@ -340,7 +342,9 @@ export class UseSearch {
     const isReturned =
       (ts.isReturnStatement(parent) || ts.isArrowFunction(parent)) && ts.findAncestor(parent, isCode) === code;
     const isCalled = site !== undefined && ts.isCallExpression(site) && !this.#isBinding(site, caller);
-    return isReturned && isCalled && caller !== undefined && calls.length === 1 && this.#isDropped(site, caller);
+    const hasOneCaller = caller !== undefined && calls.length === 1;
+    if (!isCalled || !hasOneCaller) return false;
+    return isReturned && this.#isDropped(site, caller);
   }
 
   /** Walks the function of the project to which an expression is passed, if there is one. */
@@ -357,7 +361,7 @@ export class UseSearch {
     return true;
   }
 
-  #visitMember(holder: Holder, parent: MemberAccess, scope: Scope): void {
+  #visitMember(holder: StateHolder, parent: MemberAccess, scope: Scope): void {
     const { facts } = this;
     const report = (kind: "escape" | "inherited", node: ts.Node): void => void this.#found.push({ kind, node, scope });
     if (accessedName(parent) === undefined) return report("escape", parent.expression);

@@ -52,7 +52,7 @@ export const COMPUTED: Cases = {
   "a private method with branches": accepted(
     "this.#keyOf(a)",
     "",
-    'private readonly prefix = "u"; #keyOf(name: string) { if (name === "") return "nobody"; return this.prefix + name; }',
+    'private readonly prefix = "u"; #keyOf(name: string) { if (name === "") return "guest"; return this.prefix + name; }',
   ),
   "an exported function without a translation": accepted(
     "hostOf(a)",

@@ -1,4 +1,4 @@
-import { createHash, createHmac, randomBytes, randomUUID } from "node:crypto";
+import { createHash, createHmac, pbkdf2Sync, randomBytes, randomUUID } from "node:crypto";
 import { Ask, pure, Service } from "riven";
 
 const REALM = ["ma", "in"].join("");
@@ -9,6 +9,18 @@ function shardOf(text: string, shards = 8): number {
   let hash = 0;
   for (let index = 0; index < text.length; index++) hash = (hash * 31 + text.charCodeAt(index)) | 0;
   return Math.abs(hash) % shards;
+}
+
+function classOf(text: string): string {
+  switch (text[0]) {
+    case "a":
+    case "e":
+      return "vowel";
+    case "b":
+      return text.length > 3 ? "long" : "short";
+    default:
+      return text.slice(1);
+  }
 }
 
 export function hostOf(url: string): string {
@@ -68,6 +80,7 @@ export class Accounts {
   private readonly hits = new DefaultMap<string | number, Counter>(() => new Counter());
   private readonly used = new Map<string, number>();
   private readonly documents = new Map<string, string>();
+  private readonly links = new Map<string, string>();
   readonly #secret: string;
 
   constructor(options: { secret: string }) {
@@ -111,6 +124,24 @@ export class Accounts {
 
   @Ask() hitShard(text: string): number {
     return this.hits.get(shardOf(text)).add();
+  }
+
+  @Ask() hitClass(text: string): number {
+    return this.hits.get(classOf(text)).add();
+  }
+
+  @Ask() hitSlowly(text: string): number {
+    return this.hits.get(pbkdf2Sync(text, "salt", 5000, 8, "sha256").toString("hex")).add();
+  }
+
+  @Ask() link(name: string, code?: string): string {
+    const key = code ?? randomUUID().slice(0, 8);
+    this.links.set(key, name);
+    return key;
+  }
+
+  @Ask() follow(code: string): string | undefined {
+    return this.links.get(code);
   }
 
   @Ask() hitHost(url: string): number {

@@ -145,8 +145,15 @@ function wrap(target: unknown, receiver: unknown, findReplacement?: () => unknow
     const again = (replacement = replaced()): unknown => replacement && repeat(replacement);
     return wrap(result, owner, ambient.scope === globalThis ? again : undefined);
   };
-  const call = (...args: unknown[]): unknown =>
-    replaced()?.(...args) ?? derive(apply(args), undefined, (replacement) => replacement(...args));
+  const call = (...args: unknown[]): unknown => {
+    const replacement = replaced();
+    if (replacement !== undefined) return replacement(...args);
+    const result = apply(args);
+    const isEmpty = result === undefined && typeof target === "function" && ambient.mutesSinks !== true;
+    return isEmpty ? NO_RESULT : derive(result, undefined, (later) => later(...args));
+  };
+  /** A broadcast calls one method many times, and creating its sink would cost more than the call. */
+  let latest: { readonly name: string; readonly method: unknown; readonly wrapper: unknown } | undefined;
   return new Proxy(call, {
     get(_, name): unknown {
       const replacement = replaced();
@@ -156,7 +163,11 @@ function wrap(target: unknown, receiver: unknown, findReplacement?: () => unknow
       // With `then`, a sink would pass for a promise.
       if (typeof name === "symbol" || name === "then") return undefined;
       const read = (object: object): unknown => Reflect.get(object, name);
-      return derive(attempt(read), target, read);
+      const member = attempt(read);
+      if (typeof member !== "function") return derive(member, target, read);
+      if (latest?.name !== name || latest.method !== member)
+        latest = { name, method: member, wrapper: derive(member, target, read) };
+      return latest.wrapper;
     },
     has: (wrapper, name) => name === TARGET || name in wrapper,
     set(_, name, value) {
@@ -168,6 +179,8 @@ function wrap(target: unknown, receiver: unknown, findReplacement?: () => unknow
     },
   });
 }
+
+const NO_RESULT = wrap(undefined, undefined);
 
 /** A look-up such as `names[m.key]` yields one of these for the key `constructor` or `toString`. */
 const INHERITED = new Set(Object.getOwnPropertyNames(Object.prototype).map((name): unknown => Reflect.get({}, name)));

@@ -21,9 +21,8 @@ export function callWithoutChange(
 ): unknown {
   if (values.every((value) => typeof value !== "object")) return call();
   const before = contentsOf(values);
-  const compare = (): void => {
-    const after = contentsOf(values);
-    if (after.length === before.length && after.every((part, index) => Object.is(part, before[index]))) return;
+  const compare = <T>(outcome: T): T => {
+    if (isSame(before, contentsOf(values))) return outcome;
     const error = new TypeError(
       `The method ${subject} has changed its argument, which is a copy, so its caller cannot see the change. ` +
         "Return the new data instead, and let the method change only a copy of its own, such as { ...row }.",
@@ -34,10 +33,17 @@ export function callWithoutChange(
   let result: unknown;
   try {
     result = call();
-    return isThenable(result) ? Promise.resolve(result).finally(compare) : result;
-  } finally {
-    if (!isThenable(result)) compare();
+  } catch (error) {
+    throw compare(error);
   }
+  if (!isThenable(result)) return compare(result);
+  return Promise.resolve(result).then(compare, (error: unknown) => {
+    throw compare(error);
+  });
+}
+
+function isSame(before: readonly unknown[], after: readonly unknown[]): boolean {
+  return after.length === before.length && after.every((part, index) => Object.is(part, before[index]));
 }
 
 function isThenable(value: unknown): boolean {
@@ -66,5 +72,5 @@ function partsOf(object: object): readonly unknown[] {
     return [object.byteLength && crc32(new Uint8Array(object.buffer, object.byteOffset, object.byteLength))];
   if (isDate(object)) return [object.getTime()];
   if (isMap(object) || isSet(object)) return [...object.keys(), ...object.values()];
-  return [...Object.keys(object), ...(Object.values(object) as unknown[])];
+  return (Object.values(object) as unknown[]).concat(Object.keys(object));
 }

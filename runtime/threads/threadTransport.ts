@@ -72,7 +72,8 @@ export class ThreadTransport implements Transport {
     const finished = this.#charges.splice(0, unhandled < 0 ? Infinity : unhandled);
     for (const { bytes } of finished) backlogs.discharge(thread, bytes);
     backlogs.setHeld(thread, held);
-    if (causes !== undefined) this.#links.frames.waitForApplication();
+    // The output of queued calls is bounded by their callers, who wait for the replies behind it.
+    if (causes !== undefined && depth === 0) this.#links.frames.waitForApplication();
     if (this.#recheck === undefined && backlogs.mustPause(thread)) this.#pause();
   }
 

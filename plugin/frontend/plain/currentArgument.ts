@@ -151,7 +151,8 @@ export class CurrentArgument {
         if (codeAround(first) !== codeAround(second)) return false;
         // A callback may run many times, and a continuation after the statements that follow it.
         const isCallback = [...(callees.get(first) ?? [])].some((code) => !this.#calls(first, code));
-        return (first === second && isCallback) || this.#mayRunLater(second) || mayRunBefore(first, second);
+        const isRepeated = first === second && isCallback;
+        return isRepeated || this.#mayRunLater(second) || mayRunBefore(first, second);
       }),
     );
   }
@@ -188,14 +189,16 @@ function mayRunBefore(first: ts.Node, second: ts.Node): boolean {
   let common = first;
   for (; !encloses(common, second); common = common.parent) {
     const last = ts.isBlock(common) || ts.isCaseClause(common) ? common.statements.at(-1) : common;
-    if (last !== undefined && ts.isReturnStatement(last) && !hasFinally && !mayJump(common)) return false;
+    const returns = last !== undefined && ts.isReturnStatement(last) && !mayJump(common);
+    if (returns && !hasFinally) return false;
   }
   if (ts.findAncestor(common, (outer) => outer === code || ts.isIterationStatement(outer, false)) !== code) return true;
   const isInTest = (test: ts.Node): boolean => encloses(test, first);
   if (ts.isIfStatement(common)) return isInTest(common.expression);
   if (ts.isConditionalExpression(common)) return isInTest(common.condition);
   const clause = ts.isCaseBlock(common) ? common.clauses.find(isInTest)?.statements.at(-1) : undefined;
-  return first !== second && first.end <= second.end && !(clause && ts.isBreakStatement(clause));
+  const leavesSwitch = clause !== undefined && ts.isBreakStatement(clause);
+  return first !== second && first.end <= second.end && !leavesSwitch;
 }
 
 function mayJump(block: ts.Node): boolean {

@@ -60,16 +60,16 @@ function checkCall(facts: ServiceFacts, send: SideEffect, all: readonly SideEffe
     (other) => other !== send && functionAround(other.node) === code && !other.objects.isDisjointFrom(objects),
   );
   const loop = ts.findAncestor(node, (outer) => outer === code || ts.isIterationStatement(outer, false));
-  let advice = "make the function `async`, and await the call";
-  if (isOneOfSeveral) advice = `other calls could run between these if each were awaited, so ${ONE_METHOD}`;
+  let help = "make the function `async`, and await the call";
+  if (isOneOfSeveral) help = `other calls could run between these if each were awaited, so ${ONE_METHOD}`;
   else if (loop !== code || code === undefined || !hasModifier(code, ts.SyntaxKind.AsyncKeyword))
-    advice += `. If nothing may come between it and the code around it, as in a transaction, ${ONE_METHOD}`;
-  else advice = "await the call";
+    help += `. If nothing may come between it and the code around it, as in a transaction, ${ONE_METHOD}`;
+  else help = "await the call";
   return createDiagnostic("RVN197", "this call into the application is not awaited", spanOf(passed ?? node, root), {
     scenario: ["if it throws, the plain method stops. On a thread the method would go on, and its call would resolve."],
     help: passed
       ? `call it in a function of your own, and await it there. ${AS_SINK}: \`() => sink(handle)()\`.`
-      : `${advice}. ${AS_SINK}.`,
+      : `${help}. ${AS_SINK}.`,
     fixes: passed ? [] : [...awaitLast(facts, node, isOneOfSeveral), ...callThroughSink(facts, node)],
   });
 }

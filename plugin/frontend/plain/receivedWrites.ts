@@ -20,7 +20,7 @@ import { isListType, isScalar, valueTypesOf } from "../types/typeKinds.ts";
 import { CurrentArgument } from "./currentArgument.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
 import { editOf } from "./handleCalls.ts";
-import { ARGUMENT, isReceived, REPLY, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import { ARGUMENT, isReceived, REPLY, type SideEffect } from "./pointsTo/heap.ts";
 import type { FunctionCode } from "./serviceClass.ts";
 
 /** Only the author knows whether the sender relies on the change. */
@@ -51,7 +51,7 @@ export function findReceivedWrites(facts: ServiceFacts, { ofMethods }: ServicePa
       return report(
         own[0],
         "this changes the reply of a handle or a port, which is a copy",
-        "let a method of the handle make the change. If the application need not see it, change a copy, as in `structuredClone(await db.load(id))`.",
+        "let a method of the handle make the change. If the application need not see it, change a copy, as in `{ ...reply }` or `structuredClone(await db.load(id))`.",
         cloneReply(facts, object.node),
       );
     return [...methods].flatMap(([method, code]) =>

@@ -132,9 +132,10 @@ export class WorkerEnd {
     if (this.#resumed.length > 0) this.#updateContexts();
     // This is no message, of which a lone one would make the thread poll.
     if (this.#hasReplied) this.#writer.append(END_OF_TURN, 0, NO_CALL, NO_PAYLOAD);
-    this.#hasReplied = false;
     const { links, description } = this.#options;
-    if (links.flush() > 0 && description.callsBack) links.waitForApplication();
+    // The output of calls is bounded by their callers, who wait for the replies behind it.
+    if (links.flush() > 0 && description.callsBack && !this.#hasReplied) links.waitForApplication();
+    this.#hasReplied = false;
   }
 
   /** Sends the last output. */

@@ -75,7 +75,11 @@ export const CALLS: Cases = {
   "void calls as continuations": method("await this.db.save(id).then(done).then(() => this.db.run(id));", CALLBACK),
   "promises that are handled or awaited later": method(`this.db.save(id).catch(console.error);
     const loading = this.db.load(id); await Promise.all([loading, ...[id].map((key) => this.store.put(key))]);`),
-  sinks: method("sink(this.db).run(id); void sink(this.db).save(id); setTimeout(() => sink(done)());", CALLBACK),
+  sinks: method("sink(this.db).run(id); void sink(this.db).save(id); setTimeout(sink(done));", CALLBACK),
+  "a parameter whose type alone is a sink": refused("RVN197", "socket.send(id);", {
+    parameters: "socket: Sink<Socket>",
+    top: 'import type { Sink } from "riven";',
+  }),
   "a Set of sinks": method(
     "const all = this.of(id); if (!all.delete(sink(socket))) all.add(sink(socket)); for (const each of all) each.send(id);",
     {
@@ -186,6 +190,9 @@ export const WRITES: Cases = {
       add(item: Item) { const line = this.lines.get(item.sku); if (line) line.count += item.count; else this.lines.set(item.sku, item); } }`,
     helpers: "private readonly baskets = new Map<string, Basket>();",
   }),
+  "a list beside a reply": method(
+    "const [{ name }, own] = await Promise.all([this.db.load(id), Promise.resolve([id])]); own.push(name); return own;",
+  ),
   "changed copies": method(
     `const own = { ...item, tags: [...item.tags] }; own.count++; own.tags.sort(); this.items.set(id, own);
      const account = structuredClone(await this.db.load(id)); account.tags.pop();

@@ -88,14 +88,20 @@ describe("an embedded system", () => {
     return embedded.connect(Buyer).at(Shop, "shop");
   }
 
-  it("calls a port with mutable arguments, and lets it use Node's own timers", async () => {
+  it("calls a port with copies of its arguments, and lets it use Node's own timers", async () => {
     const shop = await open(() => ({
       async take(name: string, notes: string[], count = 10) {
         await new Promise(setImmediate);
-        return { left: notes.push(name) + count };
+        return { left: [...notes, name].length + count };
       },
     }));
     expect(await shop.buy({ item })).toBe(12);
+  });
+
+  it("rejects and logs the call of a port that changes its argument", async () => {
+    const shop = await open(() => ({ take: (name: string, notes: string[]) => ({ left: notes.push(name) }) }));
+    await expect(shop.buy({ item })).rejects.toThrow("take of the port stock has changed its argument");
+    expect(lines.join()).toContain("take of the port stock has changed its argument");
   });
 
   it("creates one object for all partitions of a node, and disposes of it", async () => {

@@ -28,6 +28,7 @@ export class Desk extends EventEmitter<{ line: [order: string, line: number] }> 
   }
 
   @Ask() async place(order: string, total: number, db: Database): Promise<void> {
+    // oxlint-disable-next-line typescript/await-thenable, typescript/no-confusing-void-expression -- a thread must wait
     await db.run(order);
     this.totals.set(order, total);
   }

@@ -25,6 +25,7 @@ class HostedOrdersMainDesk extends EventEmitter<{ line: [order: string, line: nu
   }
 
   @Ask() async place(order: string, total: number, db: Database): Promise<void> {
+    // oxlint-disable-next-line typescript/await-thenable, typescript/no-confusing-void-expression -- a thread must wait
     await db.run(order);
     this.totals.set(order, total);
   }
@@ -75,5 +76,5 @@ class HostedOrdersMainDesk extends EventEmitter<{ line: [order: string, line: nu
 
 export class HostedOrdersMain extends HostedOrdersMainDesk {
 }
-// riven checksum 80a5595d
+// riven checksum 3552084f
 //# sourceMappingURL=hosted-orders.main.ts.map

@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/orders/orders.ts",
     "folder": "test/runtime/threads/orders/rewritten",
-    "digest": "a3724f9ec96865bf",
+    "digest": "9a62869f2aa8cfa3",
     "parts": ["timers", "async", "service", "validation"]
   },
   "roles": {
@@ -164,4 +164,4 @@ export const schema: ProtocolSchema = {
   },
   "hidingClasses": ["Orders"]
 };
-// riven checksum 5d41d3a4
+// riven checksum d5dc5800

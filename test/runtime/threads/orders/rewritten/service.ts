@@ -28,6 +28,7 @@ const services: BuiltServices = {
       role: Orders,
       keyed: ["totals", "watchers"],
       parameters: [{name: "log", schema: {kind: "number"}, handle: {info: "void"}}],
+      unusedArguments: [0],
       methods: {
         place: {
           parameters: [
@@ -78,4 +79,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum b2b38557
+// riven checksum 194f373e

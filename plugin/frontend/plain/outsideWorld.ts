@@ -135,7 +135,11 @@ export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures,
       signatures.checkCopy(checker.getTypeAtLocation(operand), facts.valuesOf(operand), "this argument", operand);
   for (const { node, objects } of facts.effects("sink", "call"))
     for (const operand of objects.size > 0 ? operandsOf(node) : [])
-      if (isCallableType(checker.getTypeAtLocation(operand)))
+      // In `setTimeout(sink(done))`, the argument is what is called.
+      if (
+        isCallableType(checker.getTypeAtLocation(operand)) &&
+        !facts.valuesOf(operand).some((value) => objects.has(value))
+      )
         refusals.report(operand, "RVN193", "a sink cannot take a callback", operand, {
           label: "the sink could call this at any time",
           help: "pass data.",

@@ -11,14 +11,18 @@ import { ts } from "ts-morph";
 import { isParameterName } from "../../../decorators/markers.ts";
 import type { HandleSchema } from "../../../decorators/schema.ts";
 import { globalType } from "../syntax/declarationOf.ts";
+import { isSinkType } from "../syntax/plainData.ts";
 import { isPrivateName } from "../syntax/privateNames.ts";
 import { holdsCode, membersOf } from "./typeKinds.ts";
 
 /** Returns the methods of a handle, or undefined for any other type. The type of an optional handle includes `undefined`. */
 export function handleOf(declared: ts.Type, checker: ts.TypeChecker): HandleSchema | undefined {
-  const [type, other] = membersOf(checker.getBaseConstraintOfType(declared) ?? declared).filter(
-    ({ flags }) => (flags & ts.TypeFlags.Undefined) === 0,
-  );
+  const [type, other] = membersOf(checker.getBaseConstraintOfType(declared) ?? declared)
+    .filter(({ flags }) => (flags & ts.TypeFlags.Undefined) === 0)
+    // `Sink<T>` admits a bare `T`, so it declares nothing.
+    .map((member) =>
+      isSinkType(member) && member.isIntersection() && member.types.length === 2 ? member.types[0] : member,
+    );
   if (type === undefined || other !== undefined || (type.flags & ts.TypeFlags.StructuredType) === 0) return undefined;
   if (type.getConstructSignatures().length + checker.getIndexInfosOfType(type).length > 0) return undefined;
   // The service can name only the public members of a class.

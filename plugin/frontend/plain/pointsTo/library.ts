@@ -318,7 +318,17 @@ const MODELS: { readonly [names: string]: Model } = {
     heap.add(heap.thrown, operand(call, 0));
     return promiseOf(heap, call.node, []);
   },
-  "Promise.all": (heap, call) => [heap.collect(call.node, "Array", heap.iterate(operand(call, 0), call.node))],
+  "Promise.all": (heap, call) => {
+    const { node } = call;
+    const results = heap.collect(node, "Array", []);
+    // A tuple keeps its positions, so that `const [reply, own] = …` mixes nothing.
+    for (const list of operand(call, 0))
+      for (const [name, values] of list.name === "Array"
+        ? heap.entries(list)
+        : [[ELEMENTS, heap.iterate([list], node)] as const])
+        heap.store(results, name, values);
+    return [results];
+  },
   "Promise.race Promise.any": (heap, call) => promiseOf(heap, call.node, heap.iterate(operand(call, 0), call.node)),
   "Promise.allSettled": (heap, call) => {
     const outcome = heap.allocate("object", call.node);

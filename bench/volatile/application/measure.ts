@@ -14,10 +14,10 @@ const plain = new Sessions();
 const riven = await service(Sessions, { threads: 1, log: () => undefined });
 type Contender = typeof plain | typeof riven;
 
-const SCANS: { readonly [scan: string]: (sessions: Contender) => void | number | Promise<unknown> } = {
-  "a partitioned Map in a field": (sessions) => sessions.expireVisits(0),
-  "a partitioned Map in a helper object": (sessions) => sessions.expireRegistry(0),
-  "a Map below one key": (sessions) => sessions.countPages("ada", ENTRIES / 2),
+const SCANS: { readonly [scan: string]: (sessions: Contender) => Promise<unknown> } = {
+  "a partitioned Map in a field": async (sessions) => sessions.expireVisits(0),
+  "a partitioned Map in a helper object": async (sessions) => sessions.expireRegistry(0),
+  "a Map below one key": async (sessions) => sessions.countPages("ada", ENTRIES / 2),
 };
 
 async function fill(sessions: Contender): Promise<void> {

@@ -141,10 +141,10 @@ class Search {
   #findInResult(node: ts.Node, type: ts.Type, returner: ts.SignatureDeclaration): ts.Node | undefined {
     if (this.#types.isPending(type)) {
       if (isInTry(node) && ts.isReturnStatement(node.parent)) return node;
-      if (hasModifier(returner, ts.SyntaxKind.AsyncKeyword)) return undefined;
+      if (hasModifier(returner, ts.SyntaxKind.AsyncKeyword) || this.#types.mentionsPromise(returner.type))
+        return undefined;
     }
-    if (returner.type !== undefined)
-      return this.#isHiddenAt(node, type) && !this.#types.mentionsPromise(returner.type) ? node : undefined;
+    if (returner.type !== undefined) return this.#isHiddenAt(node, type) ? node : undefined;
     if (ts.isArrowFunction(returner) || ts.isFunctionExpression(returner)) return this.#findInWhole(returner);
     return ts.isObjectLiteralExpression(returner.parent) ? this.#findInWhole(returner.parent) : undefined;
   }

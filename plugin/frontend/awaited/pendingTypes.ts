@@ -78,10 +78,10 @@ export class PendingTypes {
       return constraint !== undefined && hides(source, constraint);
     }
     const [results, signatures] = [this.#resultsOf(source), target.getCallSignatures()];
+    const hidesResult = (signature: ts.Signature, result: ts.Type): boolean =>
+      hides(result, signature.getReturnType()) && !(this.isPending(result) && this.#isAwaitedBy(signature));
     if (results.length > 0 && signatures.length > 0)
-      return signatures.every(
-        (signature) => !this.#isAwaitedBy(signature) && results.some((part) => hides(part, signature.getReturnType())),
-      );
+      return signatures.every((signature) => results.some((result) => hidesResult(signature, result)));
     // Nothing can be called on an `unknown` service, but the receiver of an untyped callback calls it.
     if (results.length > 0) return depth === 0 && this.returns(source);
     const [parts, declared] = [this.#argumentsOf(source), this.#argumentsOf(target)];
@@ -120,7 +120,10 @@ export class PendingTypes {
   #dataOf(type: ts.Type): readonly ts.Type[] {
     if (type.isUnionOrIntersection()) return type.types;
     const flags = objectFlagsOf(type);
-    const isRecord = (flags & ts.ObjectFlags.Mapped) !== 0 || ((flags & ts.ObjectFlags.Anonymous) !== 0 && isOwn(type));
+    // A package's record, such as the result of `Object.fromEntries`, gets the application's types by instantiation.
+    const mayBeMarked = isOwn(type) || (flags & ts.ObjectFlags.Instantiated) !== 0;
+    const isAnonymous = (flags & ts.ObjectFlags.Anonymous) !== 0 && mayBeMarked;
+    const isRecord = (flags & ts.ObjectFlags.Mapped) !== 0 || isAnonymous;
     return isRecord ? this.#propertiesOf(type) : this.#argumentsOf(type);
   }
 

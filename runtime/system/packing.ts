@@ -117,6 +117,7 @@ export class Packing {
       admits: admits ?? (isReceived ? isInput : isPlain),
       isHosted,
       hides,
+      isReceived,
       constructs: true,
       onHidden: () => void (this.#inspectsAll = !isHosted),
     });

@@ -140,7 +140,7 @@ export function construct(errorClass: AnyClass, operands: readonly unknown[]): o
 }
 
 /** `Error.isError` and Node's printing recognise only what an error's constructor has created. */
-export function createError({ prototype }: AnyClass, name: string, message: string): object {
+export function createError(prototype: object, name: string, message: string): object {
   const isException = prototype === NativeException.prototype || prototype instanceof NativeException;
   const error = withoutStack(() => (isException ? new NativeException(message, name) : new Error()));
   return Object.setPrototypeOf(error, prototype) as object;

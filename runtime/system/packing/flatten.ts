@@ -16,6 +16,8 @@ import type { SharedExports } from "./sharedExports.ts";
 export type Unknown = "refuse" | "omit" | "flatten";
 
 export interface FlattenRules extends ErrorRules {
+  /** The application is the sender. */
+  readonly isReceived: boolean;
   readonly constants: SharedExports["constants"];
   /** Tests for an unknown class without methods whose instances may become records. */
   readonly admits: (prototype: object) => boolean;
@@ -83,7 +85,9 @@ class Flattening {
       const { classIndex, operands, properties } = partsOfError(object, this.#rules);
       if (operands !== undefined) return begin(CONSTRUCTED, properties, classIndex, this.#itemsOf(operands));
       const [name, message] = ["name", "message"].map((key) => properties.find(([other]) => other === key)?.[1]);
-      return begin(ERROR, properties, classIndex, ...[name, message].map((text) => (isText(text) ? text : "")));
+      const isLent = this.#rules.isReceived && exports.indexOf(prototype) === undefined;
+      const origin = isLent ? exports.lend(prototype) : (exports.origins.get(object) ?? 0);
+      return begin(ERROR, properties, classIndex, origin, ...[name, message].map((text) => (isText(text) ? text : "")));
     }
     const classIndex = exports.indexOf(prototype);
     if (classIndex !== undefined) return begin(INSTANCE, 0, classIndex);

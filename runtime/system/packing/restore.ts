@@ -59,8 +59,15 @@ class Restoration {
     if (code === BUILT_IN) return BUILT_IN_VALUES[first as number]?.create(...(this.#next() as never[])) as object;
     const known = this.#exports.classAt(first as number);
     if (code === INSTANCE) return Object.create(known.prototype) as object;
-    if (code === ERROR) return createError(known, this.#next() as string, this.#next() as string);
+    if (code === ERROR) return this.#createError(known.prototype);
     return construct(known, restore(this.#next() as unknown[], this.#exports) as unknown[]);
+  }
+
+  #createError(known: object): object {
+    const origin = this.#next() as number;
+    const error = createError(this.#exports.lentAt(origin) ?? known, this.#next() as string, this.#next() as string);
+    if (origin > 0) this.#exports.origins.set(error, origin);
+    return error;
   }
 
   #fill(object: object, code: number, size: number): void {

@@ -17,6 +17,9 @@ const ERRORS = [Error, ...BUILT_IN_ERRORS, ...OTHER_ERRORS] as readonly (AnyClas
 /** Stands for the class of `node:assert`, which is loaded only when such an error occurs. */
 export const ASSERTION_ERROR = ERRORS.length;
 
+/** A package may create a class for each error. */
+const MOST_LENT = 1000;
+
 /** The objects of this thread's constants. A result that holds one is no copy, so it must not be frozen. */
 export const ownObjects = new WeakSet<object>();
 
@@ -24,6 +27,11 @@ export class SharedExports {
   readonly constants: ReadonlyMap<object, ConstantPlace> | undefined;
   /** The error classes of packages, by their numbers. */
   readonly ofPackages = new Map<number, AnyClass>();
+  /** In the application, the prototypes of its own errors that have gone to the service, which may throw them on. */
+  readonly #lent: object[] = [];
+  readonly #lentNumbers = new WeakMap<object, number>();
+  /** On a thread, the number of that prototype for each copy of such an error. */
+  readonly origins = new WeakMap<object, number>();
   readonly #classes: (AnyClass | undefined)[] = [...ERRORS, undefined];
   readonly #indexes = new Map<unknown, number>();
   readonly #parts: (readonly object[])[] = [];
@@ -48,6 +56,17 @@ export class SharedExports {
 
   indexOf(prototype: object | null): number | undefined {
     return this.#indexes.get(prototype);
+  }
+
+  /** Numbers a prototype that only the application has, from 1. Returns 0 if there are too many. */
+  lend(prototype: object): number {
+    const number = this.#lentNumbers.get(prototype) ?? (this.#lent.length < MOST_LENT ? this.#lent.push(prototype) : 0);
+    this.#lentNumbers.set(prototype, number);
+    return number;
+  }
+
+  lentAt(number: number): object | undefined {
+    return this.#lent[number - 1];
   }
 
   /** A class that its package lacks stands for `Error`. */

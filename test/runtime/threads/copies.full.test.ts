@@ -37,11 +37,11 @@ it("keeps aliases, classes and constants in events, and in the calls and replies
 });
 
 it("gives the application its own constant, and does not freeze that", async () => {
-  expect(await league.find("nobody")).toBe(NOT_FOUND);
+  expect(await league.find("blues")).toBe(NOT_FOUND);
   const promoted = await league.promote("reds");
   expect(promoted.tier).toBe(TIERS.gold);
   expect([Object.isFrozen(promoted), Object.isFrozen(TIERS.gold)]).toEqual([true, false]);
-  expect(await league.namesOf("nobody")).toEqual([]);
+  expect(await league.namesOf("blues")).toEqual([]);
 });
 
 it("notices a write to a vector or a URL of the state", async () => {
@@ -53,7 +53,7 @@ it("notices a write to a vector or a URL of the state", async () => {
 });
 
 it("keeps an exported class with mutable fields, also on the way there and back", async () => {
-  expect(await league.login("nobody")).toStrictEqual(new Denied("unknown"));
+  expect(await league.login("blues")).toStrictEqual(new Denied("unknown"));
   expect((await league.confirm(new Signup())).signup).toBeInstanceOf(Signup);
 });
 
@@ -76,6 +76,12 @@ it("keeps the class of an error, however it is declared", async () => {
   const [banned, exception] = [await thrownBy("private"), await thrownBy("dom")];
   expect(banned instanceof Banned && banned.days).toBe(3);
   expect(exception instanceof DOMException && [exception.name, exception.code]).toEqual(["InvalidCharacterError", 5]);
+});
+
+it("keeps the application's class for an error of a handle that the method throws on", async () => {
+  class Offline extends TypeError {}
+  const archive = { load: () => Promise.reject(new Offline("no route")), save: () => Promise.resolve() };
+  await expect(league.restore("reds", archive)).rejects.toBeInstanceOf(Offline);
 });
 
 it("restores the methods that the constructor of a package's error defines", async () => {

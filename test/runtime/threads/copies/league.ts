@@ -22,7 +22,7 @@ export interface Archive {
 
 export const NOT_FOUND = Object.freeze({ error: "not found" });
 export const TIERS = { gold: { perks: ["lounge"] }, basic: { perks: [] } };
-const NOBODY: readonly string[] = [];
+const NO_NAMES: readonly string[] = [];
 
 export class Denied {
   constructor(public reason: string) {}
@@ -92,7 +92,7 @@ export class League extends EventEmitter<{ entered: [captain: Player, players: P
   }
 
   @Ask() namesOf(name: string): readonly string[] {
-    return this.teams.get(name)?.players.map((player) => player.name) ?? NOBODY;
+    return this.teams.get(name)?.players.map((player) => player.name) ?? NO_NAMES;
   }
 
   @Ask() promote(name: string): { tier: { perks: string[] }; vector: number[]; home: URL } {

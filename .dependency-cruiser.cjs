@@ -242,6 +242,12 @@ module.exports = {
       },
       { path: typescript },
     ),
+    forbid(
+      "built-ins-are-not-linked",
+      "Only the compiler and the simulator read the table of built-ins, so no program of a user holds it.",
+      { path: "^(decorators|runtime|plugin/loader)/" },
+      { path: "^decorators/builtIns" },
+    ),
     forbid("product-without-tests", "Only tests import tests.", { pathNot: "^test/" }, { path: "^test/" }),
     forbid(
       "samples-use-the-package",

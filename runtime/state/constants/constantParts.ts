@@ -60,7 +60,9 @@ function walk(
   const parts: (readonly [Part, Content])[] = [];
   const paths = new Map<unknown, readonly string[]>([[root, []]]);
   for (const [value, path] of paths) {
-    const content = hasIdentity(value) && !mayChange(constant, path) ? recordOf(value) : undefined;
+    // An alias of `process.env` is no constant: the threads share it with the application.
+    const content =
+      hasIdentity(value) && value !== process.env && !mayChange(constant, path) ? recordOf(value) : undefined;
     if (content === undefined) continue;
     // The original system may have run in this process, and have moved an instance's content; see anchoredInstance.ts.
     const object = (Reflect.get(value as object, VIEWED) ?? value) as object;

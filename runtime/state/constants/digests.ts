@@ -97,6 +97,7 @@ function isPlain(object: object): boolean {
 
 /** Lists the content of an object without running a getter. The names in collections are those of `isSharedAt`. */
 export function partsOf(object: object): readonly (readonly [string, unknown])[] {
+  if (object === process.env) return [];
   if (ArrayBuffer.isView(object))
     return [["bytes", Buffer.from(object.buffer, object.byteOffset, object.byteLength).toString("base64")]];
   if (object instanceof KeyObject) return [[object.type, exportKey(object).toString("base64")]];

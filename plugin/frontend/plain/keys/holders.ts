@@ -35,13 +35,19 @@ export interface StateHolder {
   readonly members: ReadonlyMap<string, readonly ts.NamedDeclaration[]>;
   /** For a field that leads to keyed state, the path of its value. Several fields may share a holder. */
   readonly fields: Map<string, string>;
-  /** The parameters of its constructor that receive a holder, with the path of that. */
+  /** The parameters of its constructor that receive a holder or a keyed collection, with the path of that. */
   readonly given: Map<ts.Node, string>;
 }
 
 export interface StateLayout {
   readonly holders: ReadonlyMap<string, StateHolder>;
   readonly keyed: ReadonlyMap<string, KeyedCollection>;
+}
+
+/** The value of a field, with the holder whose `this` and parameters it may name. */
+interface Supplied {
+  readonly value: ts.Node;
+  readonly creator: StateHolder;
 }
 
 /** With one of these, a loop over a subclass would not list its entries. */
@@ -93,7 +99,8 @@ class LayoutSearch implements StateLayout {
     });
   }
 
-  #addFields(holder: StateHolder): void {
+  /** @param supplied The arguments of its constructor, each with the holder in whose code it stands. */
+  #addFields(holder: StateHolder, supplied: ReadonlyMap<ts.Node, Supplied> = new Map()): void {
     const values = [...holder.members.keys()].flatMap((name) => {
       const value = name.includes(".") ? undefined : this.#valueOf(holder, name);
       return value === undefined ? [] : [{ name, value }];
@@ -102,7 +109,12 @@ class LayoutSearch implements StateLayout {
     const orderOf = ({ value }: (typeof values)[number]): number =>
       ts.isParameter(value) || ts.isPropertyDeclaration(ownerOf(value)) ? 0 : value.pos;
     for (const { name, value } of values.toSorted((a, b) => orderOf(a) - orderOf(b))) {
-      const path = this.#sharedBy(holder, value) ?? this.#add(holder, name, value);
+      const parameter = ts.isIdentifier(value) ? this.facts.pointsTo.variables.meaningOf(value) : value;
+      const isNew = typeof parameter === "object" && !holder.given.has(parameter);
+      const argument = isNew ? supplied.get(parameter) : undefined;
+      const path =
+        this.#sharedBy(holder, value) ?? this.#add(pathIn(holder, name), argument ?? { value, creator: holder });
+      if (path !== undefined && argument !== undefined) holder.given.set(parameter as ts.Node, path);
       if (path !== undefined) holder.fields.set(name, path);
     }
   }
@@ -138,25 +150,43 @@ class LayoutSearch implements StateLayout {
     return path !== undefined && this.holders.has(path) ? path : undefined;
   }
 
-  #add(holder: StateHolder, name: string, value: ts.Node): string | undefined {
+  #add(path: string, { value, creator }: Supplied): string | undefined {
     if (this.memos.has(value)) return undefined;
-    const path = pathIn(holder, name);
     const kind = this.#emptyCollection(value);
-    if (kind === undefined)
-      return this.entersHelpers && ts.isNewExpression(value) && this.#addHelper(holder, path, value) ? path : undefined;
+    if (kind === undefined) {
+      if (this.entersHelpers && ts.isNewExpression(value)) this.#addHelper(creator, path, value);
+      if (this.entersHelpers && ts.isObjectLiteralExpression(value)) this.#addLiteral(path, value);
+      return this.holders.has(path) ? path : undefined;
+    }
     // A collection that no call changes is a setting.
     if (this.#writesTo(value, "call").length === 0 || this.#writesTo(value, "construct").length > 0) return undefined;
     this.keyed.set(path, { kind, value });
     return path;
   }
 
-  #addHelper(creator: StateHolder, path: string, node: ts.NewExpression): boolean {
+  /** Adds a literal that only groups fields, as in `{ users: new Map(), tags: new Set() }`. */
+  #addLiteral(path: string, node: ts.ObjectLiteralExpression): void {
+    const properties = node.properties.filter(ts.isPropertyAssignment).filter(({ name }) => ts.isIdentifier(name));
+    const hasCode = properties.some(({ initializer }) => ts.isFunctionLike(unwrapped(initializer)));
+    if (hasCode || properties.length < node.properties.length) return;
+    const members = Map.groupBy(properties, ({ name }) => name.getText());
+    const group: StateHolder = { path, node, classes: [], members, fields: new Map(), given: new Map() };
+    for (const { name, initializer } of properties) {
+      const value = unwrapped(initializer);
+      const isSetOnce = members.get(name.getText())?.length === 1 && this.#writesTo(node, "construct").length === 0;
+      const field = isSetOnce ? this.#add(pathIn(group, name.getText()), { value, creator: group }) : undefined;
+      if (field !== undefined) group.fields.set(name.getText(), field);
+    }
+    if (group.fields.size > 0) this.holders.set(path, group);
+  }
+
+  #addHelper(creator: StateHolder, path: string, node: ts.NewExpression): void {
     const { classes, base } = this.#lineageOf(node.expression);
     const [own] = classes;
     const kind = base && this.facts.libraryNameOf(base);
     const isCollection = kind === "Map" || kind === "Set";
     const hasForeignBase = base !== undefined && !isCollection;
-    if (own === undefined || this.#active.has(own) || hasForeignBase) return false;
+    if (own === undefined || this.#active.has(own) || hasForeignBase) return;
     const helper: StateHolder = {
       path,
       node,
@@ -165,19 +195,23 @@ class LayoutSearch implements StateLayout {
       fields: new Map(),
       given: new Map(),
     };
-    const operands = node.arguments?.some(ts.isSpreadElement) === false ? node.arguments : [];
+    const operands: readonly ts.Expression[] = node.arguments ?? [];
+    const supplied = new Map<ts.Node, Supplied>();
+    if (operands.some(ts.isSpreadElement)) return;
     for (const [index, parameter] of (constructorsOf(classes)[0]?.parameters ?? []).entries()) {
       const operand = operands[index];
       const given = operand && ts.isIdentifier(parameter.name) && this.#sharedBy(creator, unwrapped(operand));
       if (typeof given === "string" && parameter.dotDotDotToken === undefined) helper.given.set(parameter, given);
+      const value = operand ?? parameter.initializer;
+      if (value !== undefined && parameter.dotDotDotToken === undefined)
+        supplied.set(parameter, { value: unwrapped(value), creator: operand === undefined ? helper : creator });
     }
-    if (isCollection && !this.#isKeyedSubclass(helper, node)) return false;
+    if (isCollection && !this.#isKeyedSubclass(helper, node)) return;
     this.#active.add(own);
-    this.#addFields(helper);
+    this.#addFields(helper, supplied);
     this.#active.delete(own);
     if (isCollection) this.keyed.set(path, { kind, value: node });
     if (isCollection || helper.fields.size > 0) this.holders.set(path, helper);
-    return this.holders.has(path);
   }
 
   /** It must begin empty, and calls must change its entries and none of its fields. */

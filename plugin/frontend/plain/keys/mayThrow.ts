@@ -6,9 +6,10 @@ import { ts } from "ts-morph";
 import { isAccess } from "../../desugar/nodes.ts";
 import { isWrapper, unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
-import { membersOf } from "../../types/typeKinds.ts";
+import { isCallableType, membersOf } from "../../types/typeKinds.ts";
 import type { ServiceFacts } from "../facts.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
+import type { AbstractObject } from "../pointsTo/heap.ts";
 import { encloses } from "./uses.ts";
 
 /** The functions of the library that accept every argument of their types. */
@@ -48,11 +49,18 @@ function isTotalCall(call: ts.CallExpression | ts.NewExpression, facts: ServiceF
   const callee = unwrapped(call.expression);
   const [first, second] = call.arguments ?? [];
   const library = facts.libraryNameOf(callee);
+  // The code of a `pure` function is not followed.
+  const isUnread = ({ kind, name }: AbstractObject): boolean => kind === "foreign" || name === "pure";
+  const isPartialCallback = (operand: ts.Expression): boolean =>
+    isCallableType(checker.getTypeAtLocation(operand)) &&
+    facts
+      .valuesOf(operand)
+      .some((value) => isUnread(value) || (value.kind === "library" && !TOTAL.test(value.name ?? "")));
+  if (call.arguments?.some(isPartialCallback) === true) return false;
   if (library === "JSON.stringify")
     return first !== undefined && hasJson(checker.getTypeAtLocation(first), checker, []);
   if (library !== undefined) return TOTAL.test(library);
-  // The code of a `pure` function is not followed.
-  if (facts.valuesOf(callee).some(({ kind, name }) => kind === "foreign" || name === "pure")) return false;
+  if (facts.valuesOf(callee).some(isUnread)) return false;
   const declaration = checker.getSymbolAtLocation(callee)?.declarations?.[0];
   if (declaration?.getSourceFile().isDeclarationFile !== true) return !isAny(callee, checker);
   const owner = ts.getNameOfDeclaration(declaration.parent as ts.Declaration)?.getText() ?? "";

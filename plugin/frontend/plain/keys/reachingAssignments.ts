@@ -16,6 +16,8 @@ export interface AssigningStep {
   readonly statement: ts.Node;
   readonly assignment: ts.BinaryExpression;
   readonly condition: ts.Expression | undefined;
+  /** The assignment of the `else` branch. */
+  readonly otherwise?: ts.BinaryExpression | undefined;
 }
 
 /** Returns undefined unless all assignments are statements of the block that declares the variable. */
@@ -29,8 +31,17 @@ export function stepsBefore(
   const isBlockScoped = (ts.getCombinedNodeFlags(root) & ts.NodeFlags.Let) !== 0;
   const body = ts.isParameter(root) && isCode(owner) ? owner.body : undefined;
   const block = isBlockScoped ? root.parent.parent.parent : body;
-  const steps = targets.flatMap(stepOf).filter(({ statement }) => statement.parent === block);
-  if (block === undefined || steps.length < targets.length || !encloses(block, mention)) return undefined;
+  const parts = targets.flatMap(stepOf).filter(({ statement }) => statement.parent === block);
+  if (block === undefined || parts.length < targets.length || !encloses(block, mention)) return undefined;
+  const steps = [...Map.groupBy(parts, ({ statement }) => statement).values()].flatMap(([first, second]) => {
+    const hasElse =
+      first !== undefined && ts.isIfStatement(first.statement) && first.statement.elseStatement !== undefined;
+    const isComplete = [first, second].every(
+      (part) => part?.assignment.operatorToken.kind === ts.SyntaxKind.EqualsToken,
+    );
+    return first === undefined || (hasElse && !isComplete) ? [] : [{ ...first, otherwise: second?.assignment }];
+  });
+  if (steps.length < new Set(parts.map(({ statement }) => statement)).size) return undefined;
   const before = steps.filter(({ statement }) => statement.end <= mention.pos);
   // A closure may run after later assignments, and a declared function before earlier ones.
   const closure = ts.findAncestor(mention, (node) => node === block || ts.isFunctionLike(node));
@@ -45,6 +56,6 @@ function stepOf(target: ts.Node): readonly AssigningStep[] {
   const branch =
     ts.isBlock(statement.parent) && statement.parent.statements.length === 1 ? statement.parent : statement;
   const test = branch.parent;
-  const isGuarded = ts.isIfStatement(test) && test.elseStatement === undefined;
+  const isGuarded = ts.isIfStatement(test);
   return [{ statement: isGuarded ? test : statement, assignment, condition: isGuarded ? test.expression : undefined }];
 }

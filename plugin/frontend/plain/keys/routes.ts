@@ -415,7 +415,7 @@ export class MethodRoutes {
         use.node,
         {
           label: "the entries lie on all threads",
-          help: `split it: one synchronous method that only reads all entries, and one that changes the entry of a key. The application calls both.${first === undefined ? this.#clockHelp(code) : ""}`,
+          help: `let one synchronous loop use only the key of each entry, and return at most a count or a list that it fills. Or split it: one synchronous method that only reads all entries, and one that changes the entry of a key. The application calls both.${first === undefined ? this.#clockHelp(code) : ""}`,
         },
       );
     if (first === undefined)

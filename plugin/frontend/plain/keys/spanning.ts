@@ -123,8 +123,7 @@ export class Spanning {
     };
     for (const code of run)
       for (const name of nodesIn(code).filter(ts.isIdentifier)) {
-        const isProperty = ts.isPropertyAccessExpression(name.parent) && name.parent.name === name;
-        const declaration = isProperty ? undefined : search.declarationOf(name);
+        const declaration = search.declarationOf(name);
         if (declaration === undefined || encloses(code, declaration) || ts.isSourceFile(ownerOf(declaration))) continue;
         if (code === loop && outputs.has(declaration)) continue;
         if ((search.fieldOf(name, scope) ?? search.holderOf(name, scope)) !== undefined) continue;

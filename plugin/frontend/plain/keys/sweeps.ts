@@ -176,8 +176,7 @@ export class Sweep {
   }
 
   #variableAt(node: ts.Node): ts.Node | undefined {
-    const isProperty = ts.isPropertyAccessExpression(node.parent) && node.parent.name === node;
-    return isProperty ? undefined : this.terms.search.declarationOf(node);
+    return this.terms.search.declarationOf(node);
   }
 
   #isListed(node: ts.Expression, scope: Scope): boolean {

@@ -176,8 +176,7 @@ export class TermSearch implements TranslationContext {
     if (node.kind === Kind.NullKeyword) return [{ kind: "null" }];
     if (ts.isIdentifier(node) && node.text === "undefined") return [{ kind: "undefined" }];
     if (ts.isIdentifier(node)) {
-      const isName = ts.isPropertyAccessExpression(node.parent) && node.parent.name === node;
-      const declaration = isName ? undefined : search.declarationOf(node);
+      const declaration = search.declarationOf(node);
       return declaration === undefined ? UNKNOWN : this.#variable(declaration, node, scope);
     }
     if (ts.isAwaitExpression(node)) return next(node.expression);
@@ -268,7 +267,8 @@ export class TermSearch implements TranslationContext {
   }
 
   /** Names the value of a variable after a statement that assigns it. */
-  #after({ assignment, condition }: AssigningStep, before: PossibleValues, scope: Scope): PossibleValues {
+  #after({ assignment, condition, otherwise }: AssigningStep, earlier: PossibleValues, scope: Scope): PossibleValues {
+    const before = otherwise === undefined ? earlier : this.termsOf(otherwise.right, scope);
     const [operator, value] = [assignment.operatorToken.getText().slice(0, -1), this.termsOf(assignment.right, scope)];
     if (operator === "" && condition === undefined) return value;
     const [old, right] = [this.#wholeCodeOf(before), this.operandOf(assignment.right, scope)];

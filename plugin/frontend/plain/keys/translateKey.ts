@@ -12,7 +12,7 @@ import { ts } from "ts-morph";
 import type { KeyCode, LocalCode } from "../../../../decorators/keyCode.ts";
 import type { ModuleExport } from "../../../model/plainVerdict.ts";
 import { variableSymbol } from "../../desugar/modules.ts";
-import { hasModifier, isAccess, isAssignment, isErased, isUpdate } from "../../desugar/nodes.ts";
+import { hasModifier, isAccess, isAssignment, isErased, isUpdate, type MemberAccess } from "../../desugar/nodes.ts";
 import { specifierAround } from "../../inPlace/foreignNames.ts";
 import { valueExports } from "../../syntax/declarationOf.ts";
 import { boundNames, isWrapper, unwrapped } from "../../syntax/references.ts";
@@ -23,6 +23,7 @@ import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
 import { reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
 import { codeOf, initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
+import type { StateHolder } from "./holders.ts";
 import { parametersOf, type Scope, type UseSearch } from "./uses.ts";
 
 const Kind = ts.SyntaxKind;
@@ -152,7 +153,7 @@ export class KeyTranslator {
       return ["binary", node.operatorToken.getText(), this.#operand(node.left), this.#operand(node.right)];
     if (ts.isIdentifier(node)) return this.#variable(node);
     if (isCode(node)) return this.#function(node, this.#frame);
-    if (isAccess(node)) return this.#setting(node) ?? this.#property(node);
+    if (isAccess(node)) return this.#getter(node) ?? this.#setting(node) ?? this.#property(node);
     if (ts.isNewExpression(node)) return ["new", this.#operand(node.expression), ...all(node.arguments)];
     if (!ts.isCallExpression(node)) throw new Untranslatable(node);
     return [node.questionDotToken ? "call?" : "call", this.#callee(node), ...all(node.arguments)];
@@ -208,8 +209,23 @@ export class KeyTranslator {
       // The term of the callee would lose the receiver.
       return this.#property(callee);
     }
+    return this.#method(method, receiver);
+  }
+
+  #getter(node: MemberAccess): KeyCode | undefined {
+    const receiver =
+      node.expression.kind === Kind.ThisKeyword
+        ? this.context.search.holderOf(node.expression, this.#scope)
+        : undefined;
+    const [getter, other] = receiver?.members.get(accessedName(node) ?? "?") ?? [];
+    return isCode(getter) && ts.isGetAccessor(getter) && other === undefined
+      ? ["call", this.#method(getter, receiver)]
+      : undefined;
+  }
+
+  #method(method: FunctionCode, receiver: StateHolder | undefined): KeyCode {
     const outer = this.#scope;
-    this.#scope = search.createScope(method, undefined, undefined, receiver);
+    this.#scope = this.context.search.createScope(method, undefined, undefined, receiver);
     const code = this.#function(method, undefined);
     this.#scope = outer;
     return code;

@@ -131,7 +131,10 @@ export class UseSearch {
   }
 
   declarationOf(node: ts.Node): ts.Node | undefined {
-    const meaning = ts.isIdentifier(node) ? this.facts.pointsTo.variables.meaningOf(node) : undefined;
+    // A property may have the name of a variable.
+    const isVariable =
+      ts.isIdentifier(node) && !(ts.isPropertyAccessExpression(node.parent) && node.parent.name === node);
+    const meaning = isVariable ? this.facts.pointsTo.variables.meaningOf(node) : undefined;
     return typeof meaning === "object" ? meaning : undefined;
   }
 

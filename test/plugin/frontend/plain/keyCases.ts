@@ -89,6 +89,15 @@ export const COMPUTED: Cases = {
     expected: "key",
     members: keyedBy("key", 'let key = a; if (key.endsWith("/")) key = key.slice(0, -1);'),
   },
+  "a variable that two branches assign": {
+    expected: "key",
+    members: keyedBy("key", "let key: string; if (n > 0) key = a; else key = b;"),
+  },
+  "a variable that only `else` assigns": refused("key", "let key = a; if (n > 0) b.trim(); else key = b;"),
+  "a getter": {
+    expected: "this.prefix + a",
+    members: `${keyedBy("this.prefix + a")} private get prefix() { return "p:"; }`,
+  },
   "a use before and one after an assignment": {
     expected: "RVN303",
     members: keyedBy("a", "this.counts.delete(a); a = a.trim();"),
@@ -178,6 +187,18 @@ export const HELPERS: Cases = {
     class Accounts { private readonly log = new Log(); constructor(private readonly users: Repository<{ due: number }>) {}
       close(id: string): void { this.users.remove(id); this.log.add(id); } }`,
   ),
+  "a repository and a Map that a constructor receives": {
+    expected: "id, name",
+    module: `${REPOSITORY} class Logic { constructor(private readonly users: Repository<number>, private readonly tags = new Set<string>()) {}
+      add(id: string) { this.users.save(id, 1); this.tags.add(id); } }`,
+    members: `private readonly logic = new Logic(new Repository()); private readonly state = { seen: new Set<string>(), most: 3 };
+      @Ask() add(id: string): void { this.logic.add(id); } @Ask() see(name: string): void { this.state.seen.add(name); }`,
+  },
+  "a received Map that the constructor also hands out": {
+    expected: "RVN302",
+    module: `class Logic { readonly view; constructor(private readonly tags: Set<string>) { this.view = [tags]; } add(id: string) { this.tags.add(id); } }`,
+    members: "private readonly logic = new Logic(new Set()); @Ask() add(id: string): void { this.logic.add(id); }",
+  },
   "a helper with a timer": {
     expected: "id",
     module: `class Cache { private readonly due = new Map<string, number>();
@@ -322,6 +343,11 @@ export const SWEEPS: Cases = {
     'const isOld = (id: string) => decodeURIComponent(id) === "";',
   ),
   "a `pure` function": removing("RVN302", "isOld(id)", "const isOld = pure((id: string) => BigInt(id) > 1n);"),
+  "a callback of the library": removing("RVN302", "[id].map(decodeURIComponent).length > 0"),
+  "keys that `forEach` takes from a list": sweeping(
+    "(each)",
+    "const keys = [...this.names.keys()]; keys.forEach((id) => { if (this.names.get(id)) this.names.delete(id); });",
+  ),
   "a round in a `try`": sweeping(
     "(each)",
     `for (const [id, { json }] of this.sessions)

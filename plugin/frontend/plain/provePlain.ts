@@ -51,32 +51,40 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
   const facts = ofProject.isComplete
     ? ofProject
     : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
-  const tooLarge = [{ node: service.node.name ?? service.node, what: "so much code" }];
+  const subject = { facts, parameters, signatures, refusals };
+  if (hostedBecause !== undefined) return checkHosted(subject, hostedBecause);
+  if (facts.isComplete && (facts === ofProject || service.options.has("isolated"))) return prove(subject);
+  if (facts.isComplete) checkPromise(facts, foreignUses(facts, new TopLevels(facts, signatures, refusals)), refusals);
+  return refusals.diagnostics.length > 0
+    ? { kind: "refused", diagnostics: refusals.diagnostics, errors: [] }
+    : refuseUnhosted(service, [{ node: service.node.name ?? service.node, what: "so much code" }]);
+}
+
+interface ProofSubject {
+  readonly facts: ServiceFacts;
+  readonly parameters: ServiceParameters;
+  readonly signatures: ServiceSignatures;
+  readonly refusals: Refusals;
+}
+
+/** The abstract interpreter checks the keys of a hosted service, and knows nothing of its threads. */
+function checkHosted({ facts, parameters, signatures }: ProofSubject, reason: string): PlainVerdict {
   if (!facts.isComplete)
-    return hostedBecause === undefined
-      ? refuseUnhosted(service, tooLarge)
-      : { kind: "ineligible", reason: hostedBecause, state: everyCopyAsState(service, parameters), errors: [] };
+    return { kind: "ineligible", reason, state: everyCopyAsState(facts.service, parameters), errors: [] };
+  const state = findCopiedState(facts, parameters);
+  const errors = findErrors(facts, parameters);
+  const sent = findSentExports(facts, signatures);
+  return { kind: "ineligible", reason, state, sent: sent.listed, errors: [...errors, ...sent.errors] };
+}
+
+function prove({ facts, parameters, signatures, refusals }: ProofSubject): PlainVerdict {
+  const { service } = facts;
+  const { open, role } = service;
   const state = findCopiedState(facts, parameters);
   const atBoundary = findErrors(facts, parameters);
   const sent = findSentExports(facts, signatures);
-  if (hostedBecause !== undefined)
-    return {
-      kind: "ineligible",
-      reason: hostedBecause,
-      state,
-      sent: sent.listed,
-      errors: [...atBoundary, ...sent.errors],
-    };
-
   facts.leaveUnkeyed(listUnkeyedMemos(facts));
   const topLevels = new TopLevels(facts, signatures, refusals);
-  if (facts !== ofProject && !service.options.has("isolated")) {
-    checkPromise(facts, foreignUses(facts, topLevels), refusals);
-    const { diagnostics } = refusals;
-    return diagnostics.length > 0
-      ? { kind: "refused", diagnostics, errors: atBoundary }
-      : refuseUnhosted(service, tooLarge);
-  }
   const writes = findApplicationWrites(facts, topLevels);
   const errors = [...atBoundary, ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic)];
   const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({

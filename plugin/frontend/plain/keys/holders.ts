@@ -13,10 +13,10 @@ import { cached } from "../../../model/lookUp.ts";
 import { baseOf, isAccess, isAssignment, isErased, isStatic } from "../../desugar/nodes.ts";
 import { unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
-import type { ServiceFacts } from "../facts.ts";
-import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
-import { ELEMENTS, type AbstractObject, type SideEffect } from "../pointsTo/heap.ts";
+import { accessedName, nameOf, type PointsTo } from "../pointsTo/evaluate.ts";
+import { ELEMENTS, type AbstractObject, type EffectKind, type Phase, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
+import type { ServiceClass } from "../serviceClass.ts";
 
 export interface KeyedCollection {
   readonly kind: "Map" | "Set" | "record";
@@ -57,8 +57,16 @@ export function pathIn({ path }: Pick<StateHolder, "path">, name: string): strin
   return path === "" ? name : `${path}.${name}`;
 }
 
+/** The part of `ServiceFacts` that is known before the layout. */
+interface LayoutFacts {
+  readonly service: ServiceClass;
+  readonly pointsTo: PointsTo;
+  effects(kind: EffectKind, ...phases: readonly Phase[]): readonly SideEffect[];
+  libraryNameOf(written: ts.Expression): string | undefined;
+}
+
 /** @param memos The collections of which each thread may have its own. */
-export function findStateLayout(facts: ServiceFacts, memos: ReadonlySet<ts.Node> = new Set()): StateLayout {
+export function findStateLayout(facts: LayoutFacts, memos: ReadonlySet<ts.Node> = new Set()): StateLayout {
   const nested = new LayoutSearch(facts, true, memos);
   return nested.listsAllInstances() ? nested : new LayoutSearch(facts, false, memos);
 }
@@ -69,7 +77,7 @@ class LayoutSearch implements StateLayout {
   readonly #active = new Set<ts.Node>();
 
   constructor(
-    private readonly facts: ServiceFacts,
+    private readonly facts: LayoutFacts,
     private readonly entersHelpers: boolean,
     private readonly memos: ReadonlySet<ts.Node>,
   ) {

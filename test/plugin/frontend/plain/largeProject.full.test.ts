@@ -26,9 +26,14 @@ it("advises `isolated` for a service that reaches too much code, and accepts it 
   expect([verdicts.get("bare.ts"), verdicts.get("promised.ts")].map(summarise)).toEqual(["RVN315", "id"]);
 });
 
-it("takes every copy for state if the service's own module is too large", () => {
+it("needs a host if the service's own module is too large, and then takes every copy for state", () => {
   const members = `@Ask() put(id: string, notify: (sizes: number[]) => void): number[] { notify([run(1)]); return [run(2)]; }`;
-  expect(proveAll({ "own.ts": sourceOf({ module: ENGINE, members }) }).get("own.ts")).toMatchObject({
+  const verdicts = proveAll({
+    "plain.ts": sourceOf({ module: ENGINE, members }),
+    "hosted.ts": sourceOf({ module: ENGINE, members, options: "{ hosted: true }" }),
+  });
+  expect(summarise(verdicts.get("plain.ts"))).toBe("RVN154");
+  expect(verdicts.get("hosted.ts")).toMatchObject({
     kind: "ineligible",
     state: { results: [["put", true]], events: [[null, true]], handles: [{ member: "put", index: 1 }] },
   });

@@ -14,7 +14,7 @@ import { encloses } from "./uses.ts";
 
 /** The functions of the library that accept every argument of their types. */
 const TOTAL =
-  /^(?:Math\.\w+|console\.\w+|Number(?:\.\w+)?|String|Boolean|parse(?:Int|Float)|is(?:NaN|Finite)|Date(?:\.(?:now|parse|UTC))?|performance\.now|Map|Set|\w*Error|clear(?:Timeout|Interval|Immediate)|Object\.(?:keys|values|entries|fromEntries|hasOwn|is|freeze|assign)|Array\.(?:from|of|isArray)|Buffer\.(?:from|byteLength|concat)|structuredClone|crypto:\.randomUUID)$/;
+  /^(?:Math\.\w+|console\.\w+|Number(?:\.\w+)?|String|Boolean|parse(?:Int|Float)|is(?:NaN|Finite)|Date(?:\.(?:now|parse|UTC))?|performance\.now|Map|Set|\w*Error|clear(?:Timeout|Interval|Immediate)|Object\.(?:keys|values|entries|fromEntries|hasOwn|is|freeze|assign)|Array\.(?:from|of|isArray)|Buffer\.(?:from|byteLength|concat)|structuredClone|crypto:\.randomUUID|riven:\.sink)$/;
 /** The classes of the library whose methods do so too, except for those in the next list. */
 const TOTAL_CLASSES =
   /^(?:(?:Readonly)?(?:Array|Map|Set)|String|Number|Boolean|Date|RegExp|Iterator\w*|Timeout|Object)$/;

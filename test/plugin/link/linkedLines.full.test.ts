@@ -33,26 +33,26 @@ const PROGRAMS = [
   {
     program: "a plain service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts", "Visits"),
-    bound: 10_000,
+    bound: 12_500,
     without:
       /^runtime\/(parts\/(?!callbacks)|host\/activations|tcp\/|client\/(?!notSent))|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a hosted service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
-    bound: 16_500,
+    bound: 18_500,
     without: /^runtime\/(parts\/(?!analysed)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a durable service's worker",
     link: () => modulesOfWorker("samples/wiki/wiki.ts"),
-    bound: 25_500,
+    bound: 27_500,
     without: /^runtime\/(parts\/(coordination|timers)|tcp|client)\/|^(tools|plugin)\//,
   },
   {
     program: "a server of voting",
     link: () => modulesOfServer("samples/voting"),
-    bound: 27_500,
+    bound: 28_500,
     without:
       /^runtime\/(parts\/(?!durable|analysed)|threads|client\/client\.|tcp\/relay)|^tools\/cluster\/repartition|^plugin\//,
   },

@@ -171,8 +171,8 @@ class Search {
     if (types.isPending(type) && types.mentionsPromise(parameter?.type)) return undefined;
     const isObject = !types.holds(type) && !types.returns(type);
     const written = parameter && checker.getTypeAtLocation(parameter);
-    if (isObject) this.#values.note(parameter, type);
     if (this.#isHiddenAt(node, type)) return node;
+    if (isObject) this.#values.note(parameter, type);
     const generic = declared?.typeParameters && checker.getSignatureFromDeclaration(declared);
     const inferred = checker.getContextualType(node);
     if (generic === undefined || inferred === undefined || !types.leadsTo(inferred)) return undefined;

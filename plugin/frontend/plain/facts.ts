@@ -32,7 +32,7 @@ export class ServiceFacts {
 
   constructor(
     readonly service: ServiceClass,
-    parameters: ServiceParameters,
+    readonly parameters: ServiceParameters,
     isRead: (file: ts.SourceFile) => boolean = () => true,
   ) {
     const { open, node, modules } = service;

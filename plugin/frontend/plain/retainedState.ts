@@ -5,6 +5,8 @@ import { isWrapper, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { areEqual } from "./keys/symbolicValues.ts";
+import { TermSearch } from "./keys/terms.ts";
 import { encloses, isDropped, UseSearch } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
 import { isBeforeCalls, PROTOTYPE, reachableFrom, type AbstractObject, type Values } from "./pointsTo/heap.ts";
@@ -27,7 +29,9 @@ const WITHOUT_ELEMENT = /^(?:length|size|has|delete|includes|indexOf|findIndex|s
 export function retainedAt(facts: ServiceFacts, code: FunctionCode, returned: ts.Node): ReadonlySet<AbstractObject> {
   const search = new UseSearch(facts);
   const nodes = facts.codeRunBy(code).flatMap((run) => nodesIn(run));
-  const removals = certainlyRun(search, code, returned).flatMap((node) => removalBy(search, node, nodes) ?? []);
+  const removals = certainlyRun(search, code, returned)
+    .flatMap((node) => removalBy(search, node, nodes) ?? [])
+    .filter((removal) => usesOneEntry(search, code, removal));
   const roots = [...facts.state].filter(({ phase }) => isBeforeCalls(phase));
   const kept = new Set(removals.length === 0 ? facts.state : [...roots, ...storedBy(facts, code, removals)]);
   for (const object of kept) {
@@ -39,6 +43,25 @@ export function retainedAt(facts: ServiceFacts, code: FunctionCode, returned: ts
       for (const value of capturedBy(search, object.node)) kept.add(value);
   }
   return lastingAmong(facts, facts.valuesOf(returned), kept);
+}
+
+/**
+ * Tests that a method uses the keyed fields among some objects under one key. It may have several keys, and two helper
+ * objects of one class share an abstract object, so the entry that it removes need not be the one that it has read.
+ */
+function usesOneEntry(search: UseSearch, code: FunctionCode, { node: removing, holders }: Removal): boolean {
+  const { keyed, service, parameters } = search.facts;
+  const fields = [...keyed].filter(([, { value }]) => holders.some(({ node }) => node === value)).map(([path]) => path);
+  if (fields.length === 0) return true;
+  const [method = ""] = service.methods.entries().find(([, own]) => own === code) ?? [];
+  const scope = search.createScope(code, undefined, undefined, search.facts.holders.get(""));
+  const terms = new TermSearch(search, () => true);
+  terms.roots.set(scope, parameters.ofMethods.get(method) ?? []);
+  const uses = search.usesIn(code, scope).filter(({ field = "" }) => fields.includes(field));
+  if (new Set(uses.map(({ field }) => field)).size > 1) return false;
+  if (uses.some(({ kind, node }) => kind === "clear" && encloses(removing, node))) return true;
+  const keys = uses.flatMap((use) => (use.kind === "key" ? [terms.termsOf(use.key, use.scope)] : []));
+  return !uses.some(({ kind }) => kind === "entries") && keys.every((key) => areEqual(key, keys[0] ?? []));
 }
 
 /** Lists the objects in some values that are state. A constant of a module counts, because all calls see it. */
@@ -144,7 +167,6 @@ function removalBy(search: UseSearch, node: ts.Node, all: readonly ts.Node[]): R
   }
   if (!ts.isCallExpression(node)) return isKeyed ? { node, holders } : undefined;
   if (holders.some(({ kind }) => kind === "object")) return undefined;
-  // A method uses a keyed field by one key.
   if (name === "clear" || (isKeyed && name === "delete")) return { node, holders };
   if (isKeyed) return name === "set" ? replacing(node.arguments[1]) : undefined;
   const key = name === "delete" && node.arguments[0] ? search.declarationOf(node.arguments[0]) : undefined;

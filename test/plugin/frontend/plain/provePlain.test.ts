@@ -52,6 +52,16 @@ const DESCRIBED = {
       @Ask() swap(id: string) { const cart = this.carts.get(id); this.carts.set(id, { items: [] }); return cart; }
       @Ask() deny(earlier: Denied) { return new Denied(earlier.wait + 1); }`,
   }),
+  "neighbours.ts": sourceOf({
+    module: `class Shelf { private carts = new Map<string, { items: string[] }>();
+      put(id: string) { this.carts.set(id, { items: [] }); } get(id: string) { return this.carts.get(id); } drop(id: string) { this.carts.delete(id); } }`,
+    members: `private open = new Shelf(); private saved = new Shelf(); private lists = new Map<string, string[]>();
+      @Ask() put(id: string) { this.open.put(id); this.saved.put(id); this.lists.set(id + "/a", []); this.lists.set(id + "/b", []); }
+      @Ask() take(id: string) { const cart = this.open.get(id); this.open.drop(id); return cart; }
+      @Ask() otherShelf(id: string) { const cart = this.saved.get(id); this.open.drop(id); return cart; }
+      @Ask() sameKey(id: string) { const list = this.lists.get(id + "/a"); this.lists.delete(id + "/a"); return list; }
+      @Ask() otherKey(id: string) { const list = this.lists.get(id + "/a"); this.lists.delete(id + "/b"); return list; }`,
+  }),
   "parts.ts": sourceOf({
     module: "interface Job { tags: string[] } interface Queue { jobs: Job[]; named: Map<string, Job>; uses: number }",
     members: `private queues = new Map<string, Queue>();
@@ -282,6 +292,10 @@ describe("the description of a service", () => {
 
   it("marks a result as state only if it stays there", () => {
     expect(resultsOf("results.ts")).toEqual({ open: true, items: true, live: true, lease: true });
+  });
+
+  it("marks an entry as state if the method removes only one under another key, or in another helper", () => {
+    expect(resultsOf("neighbours.ts")).toEqual({ otherShelf: true, otherKey: true });
   });
 
   it("marks the parts of a new result that are state, and none that the method has copied or taken out", () => {

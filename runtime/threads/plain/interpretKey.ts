@@ -51,9 +51,7 @@ const BINARY: { readonly [operator: string]: (left: number, right: number) => un
   ">=": (left, right) => left >= right,
   "===": (left, right) => left === right,
   "!==": (left, right) => left !== right,
-  // oxlint-disable-next-line eqeqeq
   "==": (left, right) => left == right,
-  // oxlint-disable-next-line eqeqeq
   "!=": (left, right) => left != right,
   in: (left, right) => Reflect.has(right as never, left),
 };

@@ -116,6 +116,7 @@ export class Inputs {
   }
 
   now(): number {
+    this.#countReading();
     if (this.#clock !== undefined) return this.#readAgain("clock", this.#clock);
     return (this.#clock = this.#source.draw("clock", 0));
   }
@@ -127,6 +128,7 @@ export class Inputs {
   }
 
   elapsed(): number {
+    this.#countReading();
     if (this.#elapsed !== undefined) return this.#readAgain("elapsed", this.#elapsed);
     return (this.#elapsed = this.#source.draw("elapsed", 0));
   }
@@ -150,18 +152,16 @@ export class Inputs {
   }
 
   #readAgain(kind: "clock" | "elapsed", first: number): number {
-    this.#readings++;
-    if (this.#isAdvancing) return this.#source.readAgain?.(kind) ?? first + simulatedAdvance(this.#readings);
-    this.#endBusyWait();
-    return first;
+    if (!this.#isAdvancing) return first;
+    return this.#source.readAgain?.(kind) ?? first + simulatedAdvance(this.#readings);
   }
 
   /**
    * Ends a loop that waits for the clock, which would block the whole process. A sweep of a large state reads it often
    * too, but ends.
    */
-  #endBusyWait(): void {
-    if (this.#readings < MANY_READINGS) return;
+  #countReading(): void {
+    if (++this.#readings < MANY_READINGS || this.#isAdvancing) return;
     const time = MACHINE_CLOCKS.elapsed();
     if (this.#readings === MANY_READINGS) this.#busySince = time;
     if (time - this.#busySince < BUSY_MILLISECONDS) return;

@@ -15,7 +15,10 @@ export function sourcesOfVariant(name: string, { fixture, replacements }: Varian
     if (after === before) throw new Error(`${fixture} has no ${String(from)}.`);
     return after;
   }, files["protocol.ts"] ?? "");
-  const protocol = text.replace(/^import .*/m, 'import { Ask, Durable, On, peers, Role, type Ref } from "riven";');
+  const protocol = text.replace(
+    /^import .*/m,
+    'import { Ask, Durable, On, OnRecover, peers, Role, type Ref } from "riven";',
+  );
   return { name: name.replaceAll(/\W+/g, "-"), files: { ...files, "protocol.ts": protocol } };
 }
 
@@ -296,6 +299,7 @@ export const ACCEPTED: { readonly [name: string]: Variant } = {
   ),
   "a durable follower with an election timer": follower(
     ["private term", "private timer?: ReturnType<typeof setTimeout>; @Durable() private term"],
+    ["private timer?", "@OnRecover() resume(): void { this.timer = setTimeout(() => { this.term++; }, 100); } $&"],
     ["private readonly log", "@Durable() $&"],
     ["if (!ok) return;", "$& clearTimeout(this.timer); this.timer = setTimeout(() => { this.term++; }, 100);"],
   ),

@@ -65,6 +65,7 @@ describe("a rule of the plan that the original lacks", () => {
 
   it("is caught if a proof compares a number that a server parses", async () => {
     const top = `@Role() export class Parser { private readonly server = peer(() => Server);
+      // riven-disable-next-line RVN382 -- the verifier must find this
       @On() read(m: { id: string; text: string }): void { this.server.put({ id: m.id, score: Number(m.text.trim()) }); } }`;
     const members = `private readonly rows = new Map<string, number>();
       @On() put(m: { id: string; score: number }): void { this.rows.set(m.id, m.score); }

@@ -1,13 +1,13 @@
 /**
  * Finds an update of durable state that a crash during an `await` leaves half done.
  *
- * No warning, because both writes follow the `await`, and so are logged together:
+ * Accepted, because both writes follow the `await`, and so are logged together:
  *
  *     @Durable() private cash = 0;
  *     @Durable() private spent = 0;
  *     @On() async pay(m: {}) { await new Promise((done) => setTimeout(done, 9)); this.cash--; this.spent++; }
  *
- * A warning, because a crash between the writes loses the second one:
+ * Refused, because a crash between the writes loses the second one:
  *
  *     @Durable() private cash = 0;
  *     @Durable() private spent = 0;

@@ -52,6 +52,7 @@ const PROTOCOL = `import { events, isKept, kept, query } from "keeper";
     @Ask({ parameters: ["id"] }) async replace(id: string): Promise<boolean> {
       const account = { ...this.accounts.get(id)!, cents: 7 };
       this.accounts.set(id, account);
+      // riven-disable-next-line RVN167 -- only a package could write after the wait
       await new Promise((resolve) => setTimeout(resolve, 0));
       return account === this.accounts.get(id);
     }

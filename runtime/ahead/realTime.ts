@@ -1,6 +1,6 @@
 /** The clock and the timers, taken before a test can fake them. Otherwise a queued call would wait for that test. */
 import { performance } from "node:perf_hooks";
-import timers from "node:timers";
+import * as timers from "node:timers";
 
 export const { setImmediate, setInterval, clearInterval, setTimeout, clearTimeout } = timers;
 

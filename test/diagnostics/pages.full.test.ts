@@ -10,7 +10,7 @@ import { WORKLOADS } from "../../scripts/docs/workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
-const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN320", "RVN371", "RVN383"];
+const NOT_SIMULATED = ["RVN260", "RVN263", "RVN310", "RVN320", "RVN371", "RVN382", "RVN383"];
 /** The example is a service, which has no workload. The fixtures of isolated entries have the forced runs. */
 const OF_SERVICES = ["RVN370"];
 /** Code in place has no simulator. test/runtime/ahead forces these uses past the checker. */

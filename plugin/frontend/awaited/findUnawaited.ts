@@ -42,21 +42,27 @@ export function findUnawaited(
   files: readonly ts.SourceFile[],
   isMarked: (type: ts.Type) => boolean,
 ): UnawaitedSearch {
-  return new Search(program.getTypeChecker(), isMarked).run(files);
+  return new Search(program, isMarked).run(files);
 }
 
 class Search {
+  readonly #program: ts.Program;
   readonly #checker: ts.TypeChecker;
   readonly #types: PendingTypes;
   readonly #values: ReceivedValues;
   /** The variables that nothing awaits. The fault is reported once, at the call that fills them. */
   readonly #neverAwaited = new Set<ts.Node | undefined>();
   readonly #following = new Set<ts.Node>();
+  readonly #awaitedSignatures = new Map<ts.Node, boolean>();
+  /** The project's calls, by the declaration of their signature. */
+  #calls: ReadonlyMap<ts.Node | undefined, readonly ts.CallExpression[]> | undefined;
   #isIncomplete = false;
 
-  constructor(checker: ts.TypeChecker, isMarked: (type: ts.Type) => boolean) {
+  constructor(program: ts.Program, isMarked: (type: ts.Type) => boolean) {
+    const checker = program.getTypeChecker();
+    this.#program = program;
     this.#checker = checker;
-    this.#types = new PendingTypes(checker, isMarked);
+    this.#types = new PendingTypes(checker, isMarked, (signature, result) => this.#isAlwaysAwaited(signature, result));
     this.#values = new ReceivedValues(checker, this.#types);
   }
 
@@ -86,6 +92,31 @@ class Search {
     if (place === undefined) return undefined;
     if (types.isPending(type)) return { node, place, kind: "promise" };
     return { node, place, kind: types.holds(type) ? "container" : "callable" };
+  }
+
+  #isAlwaysAwaited(signature: ts.Node, result: ts.Type): boolean {
+    const known = this.#awaitedSignatures.get(signature);
+    if (known !== undefined) return known;
+    this.#awaitedSignatures.set(signature, false);
+    this.#calls ??= Map.groupBy(
+      this.#program
+        .getSourceFiles()
+        .flatMap((file) => (file.isDeclarationFile ? [] : nodesIn(file).filter(ts.isCallExpression))),
+      (call) => this.#checker.getResolvedSignature(call)?.declaration,
+    );
+    const calls = this.#calls.get(signature) ?? [];
+    const keepsAll = calls.length > 0 && calls.every((call) => this.#findLoss(call, result) === undefined);
+    const isAwaited = keepsAll && !this.#isHandedOn(signature.parent);
+    this.#awaitedSignatures.set(signature, isAwaited);
+    return isAwaited;
+  }
+
+  /** Tests for a callback that its function passes on, as in `names.filter(test)`. */
+  #isHandedOn(holder: ts.Node): boolean {
+    if (!ts.isParameter(holder)) return false;
+    const isUse = (node: ts.Node): boolean =>
+      ts.isIdentifier(node) && node !== holder.name && this.#values.declarationOf(node) === holder;
+    return nodesIn(holder.parent).some((node) => isUse(node) && callOf(node) === undefined);
   }
 
   /** The code of a base class calls the methods that override its own. */

@@ -7,13 +7,18 @@ import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 /** Bounds the search in types that expand without end. */
 const MAX_DEPTH = 8;
 
+/** Tests whether all calls of a signature would wait for such a result. */
+type IsAlwaysAwaited = (declaration: ts.Node, result: ts.Type) => boolean;
+
 export class PendingTypes {
   readonly #checker: ts.TypeChecker;
   readonly #isMarked: (type: ts.Type) => boolean;
+  readonly #isAlwaysAwaited: IsAlwaysAwaited;
   readonly #holding = new Map<ts.Type, boolean>();
   readonly #leading = new Map<ts.Type, boolean>();
 
-  constructor(checker: ts.TypeChecker, isMarked: (type: ts.Type) => boolean) {
+  constructor(checker: ts.TypeChecker, isMarked: (type: ts.Type) => boolean, isAlwaysAwaited: IsAlwaysAwaited) {
+    this.#isAlwaysAwaited = isAlwaysAwaited;
     this.#checker = checker;
     this.#isMarked = isMarked;
   }
@@ -79,7 +84,7 @@ export class PendingTypes {
     }
     const [results, signatures] = [this.#resultsOf(source), target.getCallSignatures()];
     const hidesResult = (signature: ts.Signature, result: ts.Type): boolean =>
-      hides(result, signature.getReturnType()) && !(this.isPending(result) && this.#isAwaitedBy(signature));
+      hides(result, signature.getReturnType()) && !(this.isPending(result) && this.#isAwaitedBy(signature, result));
     if (results.length > 0 && signatures.length > 0)
       return signatures.every((signature) => results.some((result) => hidesResult(signature, result)));
     // Nothing can be called on an `unknown` service, but the receiver of an untyped callback calls it.
@@ -97,11 +102,15 @@ export class PendingTypes {
   }
 
   /** The language's `finally` waits for the result of its callback, although it declares `void`. */
-  #isAwaitedBy({ declaration }: ts.Signature): boolean {
+  #isAwaitedBy(signature: ts.Signature, result: ts.Type): boolean {
+    const { declaration } = signature;
     if (declaration === undefined) return false;
     const method = ts.findAncestor(declaration.parent, ts.isMethodSignature);
     const isFinally = method !== undefined && isOfStandardLibrary(method) && method.name.getText() === "finally";
-    return isFinally || this.mentionsPromise(declaration.type);
+    if (isFinally || this.mentionsPromise(declaration.type)) return true;
+    // Code that takes both the plain class and the service declares `unknown`, and awaits.
+    const isOpen = (signature.getReturnType().flags & ts.TypeFlags.Unknown) !== 0;
+    return isOpen && !declaration.getSourceFile().isDeclarationFile && this.#isAlwaysAwaited(declaration, result);
   }
 
   #reaches(root: ts.Type, known: Map<ts.Type, boolean>, partsOf: (type: ts.Type) => readonly ts.Type[]): boolean {

@@ -114,6 +114,11 @@ const HIDING: readonly (readonly [code: string, marked: string])[] = [
   ['function pay(of: Pick<Wallets, "withdraw"> | undefined) {} pay(wallets);', "wallets"],
   ["function pay<S extends { withdraw(user: string): void }>(of: S) {} pay(wallets);", "wallets"],
   ["function pay(context: { wallets: { exists(user: string): unknown } }) {} pay({ wallets });", "wallets"],
+  ['function pay(of: { exists(user: string): unknown }) { if (of.exists("a")) log(); } pay(wallets);', "wallets"],
+  [
+    'async function keep(test: (user: string) => unknown) { await test("a"); users.filter(test); } await keep(isKnown);',
+    "isKnown",
+  ],
   ["export const all: { withdraw(user: string): void }[] = [wallets];", "wallets"],
   ["export const plain = wallets as unknown as Wallets;", "wallets"],
   ["export const plain: { withdraw(user: string): void } = await service(Wallets);", "await service(Wallets)"],
@@ -128,6 +133,8 @@ const HIDING: readonly (readonly [code: string, marked: string])[] = [
 ];
 
 const ACCEPTED = [
+  'async function time(call: (user: string) => unknown) { await call("a"); } await time((user) => wallets.exists(user));',
+  'async function pay(of: { exists(user: string): unknown }) { log(await of.exists("a")); } await pay(wallets);',
   'if (!(await wallets.exists("a"))) log(`${await wallets.balance("a")}`);',
   'void wallets.withdraw("a"); web.get(() => void wallets.withdraw("a"));',
   'await (users.length > 0 ? wallets.exists("a") : wallets.balance("a")); await (users[0] && isKnown("a"));',

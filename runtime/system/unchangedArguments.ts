@@ -37,7 +37,9 @@ export function callWithoutChange(
     throw compare(error);
   }
   if (!isThenable(result)) return compare(result);
-  return Promise.resolve(result).then(compare, (error: unknown) => {
+  // The simulator's fake returns a promise of its host, which a native one cannot adopt.
+  const promise = "finally" in (result as object) ? (result as Promise<unknown>) : Promise.resolve(result);
+  return promise.then(compare, (error: unknown) => {
     throw compare(error);
   });
 }

@@ -18,7 +18,7 @@ const FILES = {
   "visits/protocol.ts": `
     import { later } from "#later";
     import { soon } from "../helpers/index.ts";
-    import { Ask, Durable, Role } from "riven";
+    import { Ask, Durable, OnRecover, Role } from "riven";
     @Role({ external: true }) export abstract class Client {}
     @Role() export class Visits {
       @Durable() private readonly pages = new Map<string, { count: number }>();
@@ -28,6 +28,7 @@ const FILES = {
         later(() => entry.count++);
         soon(() => entry.count++);
       }
+      @OnRecover() resume(): void { this.pages.clear(); }
     }`,
   "main.ts": `
     import { instances, start, system } from "riven/runtime";

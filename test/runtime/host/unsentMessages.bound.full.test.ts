@@ -14,7 +14,8 @@ it("delivers a computed NaN that no proof compares", () =>
   ]));
 
 describe("with a receiver that sorts by a score", () => {
-  const top = `interface Row { id: string; score: number; mean: number; due: Date; extra?: unknown }
+  const top = `// riven-disable-file RVN382 -- these tests send such values
+    interface Row { id: string; score: number; mean: number; due: Date; extra?: unknown }
     const rowOf = (id: string): Row => ({ id, score: 1, mean: 1, due: new Date(0) });
     @Role() export class Sensor {
       private readonly servers = peers(() => Server);

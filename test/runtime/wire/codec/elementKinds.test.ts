@@ -6,13 +6,18 @@ import { MessageCodec } from "../../../../runtime/wire/codec/messageCodec.ts";
 import { copyPayload } from "../../../../runtime/wire/codec/copyPayload.ts";
 import { UNRESTRICTED } from "../../../../runtime/wire/codec/payloadRules.ts";
 
-setFlagsFromString("--allow-natives-syntax");
-// oxlint-disable-next-line typescript/no-implied-eval -- TypeScript cannot parse these calls
-const kindOf = new Function(
-  "array",
-  'return (%HasHoleyElements(array) ? "holey " : "") + (%HasDoubleElements(array) ? "doubles" : %HasSmiElements(array) ? "integers" : "objects");',
-) as (array: unknown) => string;
-setFlagsFromString("--no-allow-natives-syntax");
+let kindOf: (array: unknown) => string;
+
+// V8 may discard the function's bytecode and parse it again, so the flag stays on for as long as it is used.
+beforeAll(() => {
+  setFlagsFromString("--allow-natives-syntax");
+  // oxlint-disable-next-line typescript/no-implied-eval -- TypeScript cannot parse these calls
+  kindOf = new Function(
+    "array",
+    'return (%HasHoleyElements(array) ? "holey " : "") + (%HasDoubleElements(array) ? "doubles" : %HasSmiElements(array) ? "integers" : "objects");',
+  ) as typeof kindOf;
+});
+afterAll(() => setFlagsFromString("--no-allow-natives-syntax"));
 
 interface Row {
   readonly doubles: number[];

@@ -87,7 +87,8 @@ class Search {
     if (!types.leadsTo(type)) return undefined;
     // `if (request)` asks whether a variable has a promise yet.
     const isOptional = type.getNonNullableType() !== type && !ts.isOptionalChain(node);
-    if (isOptional && isTested(node)) return undefined;
+    const isStored = !ts.isCallExpression(node) || this.#isTakenFromContainer(node);
+    if (isOptional && isStored && isTested(node)) return undefined;
     const place = this.#findLoss(node, type);
     if (place === undefined) return undefined;
     if (types.isPending(type)) return { node, place, kind: "promise" };

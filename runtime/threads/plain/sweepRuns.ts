@@ -57,8 +57,10 @@ export class SweepRuns {
     }
   }
 
-  /** Lets a list iterate only over this thread's elements. It is this call's own copy, and nothing keeps it. */
+  /** Lets a list iterate only over this thread's elements. The method may store it, so that ends with the call. */
   #split(list: unknown, isReplayed: boolean, { method, ownsElement, mark }: SweepCall): readonly SweepRun[] {
+    if (!Array.isArray(list) && Symbol.iterator in Object(list))
+      throw new TypeError(`The list of keys must be an array, and has the type ${typeof list}.`);
     if (!Array.isArray(list)) return [{ position: START, result: method() }];
     const all = [...list.keys()].filter((index) => ownsElement(list[index]));
     let selected = isReplayed ? [] : all;
@@ -69,18 +71,25 @@ export class SweepRuns {
     };
     const own = (): IteratorObject<unknown> => selected.values().map(reach);
     type Visit = (element: unknown) => unknown;
-    Object.defineProperties(list, {
-      [Symbol.iterator]: { value: own },
-      forEach: { value: (visit: Visit) => own().forEach(visit) },
-      map: { value: (visit: Visit) => own().map(visit).toArray() },
-      filter: { value: (visit: Visit) => own().filter(visit).toArray() },
-    });
-    const runs = [{ position: START, result: method() }];
-    for (const index of isReplayed ? all : []) {
-      selected = [index];
-      runs.push({ position: [0, 0, index], result: method() });
+    const methods = {
+      [Symbol.iterator]: own,
+      forEach: (visit: Visit) => own().forEach(visit),
+      map: (visit: Visit) => own().map(visit).toArray(),
+      filter: (visit: Visit) => own().filter(visit).toArray(),
+    };
+    const names = Reflect.ownKeys(methods);
+    for (const name of names)
+      Object.defineProperty(list, name, { value: Reflect.get(methods, name), configurable: true });
+    try {
+      const runs = [{ position: START, result: method() }];
+      for (const index of isReplayed ? all : []) {
+        selected = [index];
+        runs.push({ position: [0, 0, index], result: method() });
+      }
+      return runs;
+    } finally {
+      for (const name of names) Reflect.deleteProperty(list, name);
     }
-    return runs;
   }
 
   #replay({ method, mark }: SweepCall): readonly SweepRun[] {

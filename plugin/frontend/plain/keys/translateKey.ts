@@ -20,7 +20,7 @@ import { relativePath } from "../../syntax/source/relativePath.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
-import { reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
+import { isBeforeCalls, reachableFrom, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
 import { codeOf, initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { StateHolder } from "./holders.ts";
@@ -256,7 +256,9 @@ export class KeyTranslator {
     const objects = reachableFrom(isScalar(type) ? [] : [...facts.valuesOf(node), ...ofModule]);
     const isWritten = facts
       .effects("write", "call", "pure")
-      .some((effect) => [...effect.objects].some((object) => objects.has(object)));
+      .some(({ name = "", objects: written }) =>
+        [...written].some((object) => objects.has(object) || (path.includes(name) && isBeforeCalls(object.phase))),
+      );
     if (changes("call") || changes("pure") || isWritten) throw new Untranslatable(node);
     const named = isAccess(node) ? checker.getSymbolAtLocation(node)?.valueDeclaration : declaration;
     const constant = named && ts.isEnumMember(named) ? checker.getConstantValue(named) : undefined;

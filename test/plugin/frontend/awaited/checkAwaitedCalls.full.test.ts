@@ -42,6 +42,10 @@ const users = ["ada"]; const log = (...values: unknown[]): void => void values;
 
 /** Each has the expression that is marked. */
 const UNAWAITED: readonly (readonly [code: string, marked: string])[] = [
+  [
+    'function knows(user?: string) { return user === undefined ? undefined : isKnown(user); } if (!knows("a")) log();',
+    'knows("a")',
+  ],
   ...[
     'if (!wallets.exists("a")) log();',
     'if (users.length > 0 && wallets.exists("a")) log();',

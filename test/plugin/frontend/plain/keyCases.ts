@@ -23,6 +23,10 @@ const refused = (key: string, before = "", module = ""): Case => ({
 });
 
 export const COMPUTED: Cases = {
+  "a field that is built on first use": {
+    expected: "RVN305",
+    members: `private pepper?: string; ${keyedBy("this.pepper + a", 'this.pepper ??= "p".repeat(3);')}`,
+  },
   "methods of strings": accepted("a.trim().toLowerCase()"),
   arithmetic: accepted("n % 16"),
   "an element": accepted('a.split("/")[0]'),

@@ -121,11 +121,14 @@ describe("how a class runs", () => {
     expect(offered).toEqual([option === undefined ? [] : [option]]);
   });
 
-  it("refuses a durable entry that only a timer removes", () => {
-    const members = "@Ask() forget(page: string): void { setTimeout(() => void this.counts.delete(page), 1000); }";
-    const { diagnostics } = check(counter("Codes", { field: "@Durable()", members })).result;
-    expect(diagnostics).toMatchObject([{ code: "RVN165", severity: "error" }]);
-  });
+  it.each(["", "@Every(50) reset(): void { for (const page of this.counts.keys()) this.counts.set(page, 0); }"])(
+    "refuses a durable entry that only a timer removes %s",
+    (other) => {
+      const members = `@Ask() forget(page: string): void { setTimeout(() => void this.counts.delete(page), 1000); } ${other}`;
+      const { diagnostics } = check(counter("Codes", { field: "@Durable()", members })).result;
+      expect(diagnostics).toMatchObject([{ code: "RVN165", severity: "error" }]);
+    },
+  );
 });
 
 it("keeps a comment that disables a hint about clusters", () => {

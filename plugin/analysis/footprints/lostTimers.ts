@@ -11,7 +11,7 @@
  *     @OnRecover() resume() { for (const id of this.seen) this.timers.due.set(1000, id); }
  *
  * Any code that runs by itself after a restart counts, if it writes a field of the timer: a recovery may clear the entries,
- * and a periodic sweep may remove them.
+ * and a periodic sweep may remove them. If the timer removes entries, that code must remove some too.
  */
 import { isInitialTimer } from "../../../decorators/conventions.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
@@ -25,6 +25,15 @@ export interface LostTimer {
   readonly span: Span;
   /** The first change that the timer makes to durable state. */
   readonly write: StateAccess;
+}
+
+function removesEntries({ write }: StateAccess): boolean {
+  return write === "delete" || write === "clear";
+}
+
+/** A write to the whole field may replace it by an empty one. */
+function mayRemoveEntries(access: StateAccess): boolean {
+  return removesEntries(access) || (access.cell.keys.length === 0 && access.isAliased !== true);
 }
 
 export function findLostTimers(role: Role): readonly LostTimer[] {
@@ -43,12 +52,16 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
     inferFootprint(role, handler).accesses.filter(
       (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
     );
-  const recovered = new Set([...restored].flatMap(durableWrites).map(({ cell }) => cell.field));
+  const recovering = [...restored].flatMap(durableWrites);
   const lost = role.handlers.flatMap((handler): readonly LostTimer[] => {
     const { trigger, body, nameSpan } = handler;
     const writes = durableWrites(handler);
-    const isRecovered = (written: readonly StateAccess[]): boolean =>
-      written.some(({ cell }) => recovered.has(cell.field));
+    const isRecovered = (written: readonly StateAccess[]): boolean => {
+      const removals = written.filter(removesEntries);
+      const [needed, done] =
+        removals.length > 0 ? [removals, recovering.filter(mayRemoveEntries)] : [written, recovering];
+      return needed.some(({ cell }) => done.some((write) => write.cell.field === cell.field));
+    };
     if (trigger.kind === "after" && !isRecovered(writes))
       return writes.slice(0, 1).map((write) => ({ timer: trigger.timer, span: nameSpan, write }));
     const callbacks = (body?.timedWrites ?? []).flatMap(({ timer: span, write: at }) =>

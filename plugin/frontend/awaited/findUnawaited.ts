@@ -183,6 +183,10 @@ class Search {
 
   #findInStore(node: ts.Node, type: ts.Type, declaration: ts.Node | undefined): ts.Node | undefined {
     const types = this.#types;
+    // No declaration could keep the type of a value in `app.locals.wallets`.
+    const target = this.#checker.getContextualType(node as ts.Expression);
+    const isUntraceable = declaration?.getSourceFile().isDeclarationFile !== false && target !== undefined;
+    if (isUntraceable && isAny(target)) return node;
     const isUntyped = declaration !== undefined && isAny(this.#checker.getTypeAtLocation(declaration));
     const isInferred = declaration !== undefined && !hasType(declaration);
     if (isInferred || !types.holds(type)) this.#values.note(declaration, type);

@@ -123,6 +123,7 @@ const HIDING: readonly (readonly [code: string, marked: string])[] = [
     'async function keep(test: (user: string) => unknown) { await test("a"); users.filter(test); } await keep(isKnown);',
     "isKnown",
   ],
+  ["const locals: Record<string, any> = {}; locals.wallets = wallets;", "wallets"],
   ["export const all: { withdraw(user: string): void }[] = [wallets];", "wallets"],
   ["export const plain = wallets as unknown as Wallets;", "wallets"],
   ["export const plain: { withdraw(user: string): void } = await service(Wallets);", "await service(Wallets)"],

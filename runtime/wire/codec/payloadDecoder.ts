@@ -168,39 +168,17 @@ function readSimple(first: number): unknown {
 
 function readArray(length: number, depth: number): unknown {
   enter(depth);
-  const numbers = length > 0 && isAtNumber() ? readNumbers(length) : NO_NUMBERS;
-  if (numbers.length === length && length > 0) return finished(numbers);
-  const array: unknown[] = [];
-  for (const number of numbers) array.push(number);
+  // V8 gives each array from a literal the most general kind of elements that an earlier one has had, and frozen arrays
+  // have the most general kind. A copy has no such history, so its numbers stay unboxed for the receiver's loops.
+  const array: unknown[] = isAtNumber() ? NO_ELEMENTS.slice() : [];
   while (array.length < length) array.push(readValue(depth + 1));
   return finished(array);
 }
 
-const NO_NUMBERS: readonly number[] = [];
+const NO_ELEMENTS: readonly unknown[] = [];
 
 function isAtNumber(): boolean {
   return nextMajor() < 2 || from.source[from.position] === FLOAT;
-}
-
-/**
- * Reads up to `length` numbers. V8 gives each array from one literal the most general kind of elements that any of them
- * has had, so small integers, doubles and other values have a literal each. Boxed numbers would slow the receiver's loops.
- */
-function readNumbers(length: number): number[] {
-  const integers: number[] = [];
-  while (integers.length < length && isAtNumber()) {
-    const number = readValue(0) as number;
-    if (Object.is(number | 0, number)) {
-      integers.push(number | 0);
-      continue;
-    }
-    const doubles: number[] = [];
-    for (const integer of integers) doubles.push(integer);
-    doubles.push(number);
-    while (doubles.length < length && isAtNumber()) doubles.push(readValue(0) as number);
-    return doubles;
-  }
-  return integers;
 }
 
 /**

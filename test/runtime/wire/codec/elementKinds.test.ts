@@ -4,6 +4,8 @@ import { Packing } from "../../../../runtime/system/packing.ts";
 import { StateCopies } from "../../../../runtime/threads/stateCopies.ts";
 import { MessageCodec } from "../../../../runtime/wire/codec/messageCodec.ts";
 import { copyPayload } from "../../../../runtime/wire/codec/copyPayload.ts";
+import { decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { UNRESTRICTED } from "../../../../runtime/wire/codec/payloadRules.ts";
 
 let kindOf: (array: unknown) => string;
@@ -45,6 +47,11 @@ it.each<[string, (rows: Row[]) => unknown]>([
   ["the protection of state", (rows) => copies.guard("read", () => Promise.resolve(rows))()],
 ])("keeps the kinds of arrays, and gives them to their copies: %s", async (_, copy) => {
   const found = new Set<string>();
+  // The same process may have frozen what it has decoded, or stored objects in it.
+  for (let round = 0; round < 20; round++) {
+    decodePayload(encodePayload(createRows()));
+    for (const row of copyPayload(createRows()) as Row[]) (row.doubles as unknown[]).push({});
+  }
   // Only optimized code converts the arrays that it reads.
   for (let round = 0; round < 3000; round++) {
     const rows = createRows();

@@ -123,3 +123,9 @@ export const SCHEDULERS: readonly string[] = [
   ...["Promise", "queueMicrotask"],
   ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
 ];
+
+/** The inputs of a service's constructor that all threads share, besides `new Date()`. `crypto:` is the module. */
+export const SHARED_INPUTS: readonly string[] = [
+  ...["Date.now", "Math.random", "performance.now", "crypto.randomUUID"],
+  ...["crypto:.randomBytes", "crypto:.randomInt", "crypto:.randomUUID"],
+];

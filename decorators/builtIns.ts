@@ -5,11 +5,13 @@
  *     traitsOf("crypto:.randomFillSync"); // draws, changesArgument
  *
  * A name is a path from a global, or from a module, which ends in a colon. It is an allow-list: a name without a row has
- * no traits, and counts as unknown code. An object has state unless its class is `stateless`.
+ * no traits, and counts as unknown code. An object has state unless its class is `stateless`. The few lists that the
+ * runtime needs too are imported.
  */
-import { TYPED_ARRAYS } from "./constants.ts";
+import { METHODS, SET_OPERATIONS } from "./collections.ts";
+import { MUTATORS, TYPED_ARRAYS } from "./constants.ts";
 
-/** Whatever its traits, a built-in may call the functions and consume the iterators among its arguments. */
+/** Unless it `holds` them, a built-in may call the functions and consume the iterators among its arguments. */
 export type Trait =
   /** A constant, or a function of its receiver and its arguments. Unless it is a method, its result is new. */
   | "pure"
@@ -18,6 +20,8 @@ export type Trait =
   /** Pure, but the result may be or hold an argument, is an iterator, or depends on the locale or the time zone. */
   | ("keeps" | "iterator" | "local")
   | ("changes" | "changesArgument")
+  /** A method calls its first argument for each element, looks for it by identity, or only stores or compares it. */
+  | ("visits" | "searches" | "holds")
   /** It reads the clock: always, or if it gets no argument. */
   | ("clock" | "clockByDefault")
   /** It draws random values: always, or for some kinds of key. */
@@ -36,9 +40,10 @@ const TYPED = [...TYPED_ARRAYS, "Float16Array"].join(" ");
 const ERRORS =
   "Error AggregateError EvalError RangeError ReferenceError SuppressedError SyntaxError TypeError URIError";
 const VISITORS = "every filter find forEach map reduce some";
-const OF_LISTS = `${VISITORS} at findIndex findLast findLastIndex includes indexOf join lastIndexOf reduceRight slice
-  toReversed toSorted toString with`;
-const LISTS = { iterator: "entries keys values", local: "toLocaleString" };
+const LIST_VISITORS = `${VISITORS} findIndex findLast findLastIndex reduceRight`;
+const SEARCHES = "includes indexOf lastIndexOf";
+const OF_LISTS = `${LIST_VISITORS} ${SEARCHES} at join slice toReversed toSorted toString with`;
+const LISTS = { iterator: "entries keys values", local: "toLocaleString", visits: LIST_VISITORS };
 const DATE_FIELDS = "FullYear Year Month Date Day Hours Minutes Seconds Milliseconds TimezoneOffset";
 const INTL = `Collator DateTimeFormat DisplayNames DurationFormat ListFormat Locale NumberFormat PluralRules
   RelativeTimeFormat Segmenter Segments`;
@@ -46,6 +51,7 @@ const TEMPORAL = "Duration Instant PlainDate PlainDateTime PlainMonthDay PlainTi
 const KEY_AGREEMENTS = "DiffieHellman DiffieHellmanGroup ECDH";
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/);
+const mutators = (owner: string): string => MUTATORS.get(owner)?.join(" ") ?? "";
 const each = (pattern: string, names: string): string =>
   words(names)
     .map((name) => pattern.replace("%", name))
@@ -138,14 +144,23 @@ const TABLE: { readonly [owners: string]: Members } = {
   "Array.prototype": {
     ...LISTS,
     pure: `${OF_LISTS} concat flat flatMap toSpliced`,
-    changes: "copyWithin fill pop push reverse shift sort splice unshift",
+    changes: mutators("Array"),
+    visits: `${LIST_VISITORS} flatMap`,
+    searches: SEARCHES,
+    holds: `${SEARCHES} concat fill push splice toSpliced unshift with`,
   },
   "Map.prototype Set.prototype WeakMap.prototype WeakSet.prototype": {
-    pure: "forEach get has difference intersection isDisjointFrom isSubsetOf isSupersetOf symmetricDifference union",
+    pure: `forEach get has ${SET_OPERATIONS.join(" ")}`,
     iterator: LISTS.iterator,
-    changes: "add clear delete getOrInsert getOrInsertComputed set",
+    changes: [...METHODS.Map.mutators, ...METHODS.Set.mutators].join(" "),
+    visits: "forEach",
+    searches: "add delete get getOrInsert getOrInsertComputed has set",
+    holds: "add delete get getOrInsert has set",
   },
-  "Iterator.prototype": { changes: `${VISITORS} drop flatMap next return take throw toArray` },
+  "Iterator.prototype": {
+    changes: `${VISITORS} drop flatMap next return take throw toArray`,
+    visits: `${VISITORS} flatMap`,
+  },
   "Promise Promise.prototype": { keeps: "all allSettled any catch finally race reject resolve then try withResolvers" },
 
   [`${TYPED} Buffer`]: {
@@ -155,7 +170,7 @@ const TABLE: { readonly [owners: string]: Members } = {
   [each("%.prototype", `${TYPED} Buffer`)]: {
     ...LISTS,
     pure: `${OF_LISTS} *Slice compare equals inspect read*8 read*E subarray toBase64 toHex toJSON`,
-    changes: "*Write copyWithin fill reverse set setFrom* sort swap* write*",
+    changes: `${mutators("Buffer")} *Write setFrom* swap* write*`,
     changesArgument: "copy",
     keeps: "valueOf",
   },
@@ -167,7 +182,7 @@ const TABLE: { readonly [owners: string]: Members } = {
   "Date.prototype": {
     pure: "getTime getUTC* toGMTString toISOString toJSON toTemporalInstant toUTCString valueOf",
     local: `${each("get%", DATE_FIELDS)} ${each("set%", DATE_FIELDS)} toDateString toLocale* toString toTimeString`,
-    changes: `${each("set%", DATE_FIELDS)} setTime setUTC*`,
+    changes: mutators("Date"),
   },
   Temporal: { stateless: TEMPORAL, clock: "Now" },
   "Temporal.Now": { environment: "timeZoneId", clock: "instant *ISO" },
@@ -191,6 +206,7 @@ const TABLE: { readonly [owners: string]: Members } = {
     pure: "forEach get getAll getSetCookie has toString",
     iterator: LISTS.iterator,
     changes: "append delete set sort",
+    visits: "forEach",
   },
   "Blob.prototype": { pure: "slice stream textStream", async: "arrayBuffer bytes text" },
   "DisposableStack.prototype AsyncDisposableStack.prototype": {
@@ -205,7 +221,8 @@ const TABLE: { readonly [owners: string]: Members } = {
   "events:": { keeps: "on once", async: "on once", opaque: "*" },
   "events:.prototype Timeout.prototype": {
     pure: "eventNames getMaxListeners hasRef listenerCount",
-    changes: "addListener emit off on once prepend* ref refresh remove* unref *",
+    changes: "addListener emit off on once prepend* ref refresh removeAllListeners removeListener unref *",
+    holds: "off removeAllListeners removeListener",
   },
   "timers: timers/promises:": { schedules: "set* scheduler", changesArgument: "clear*" },
   console: { logs: "assert debug dir dirxml error info log table trace warn", opaque: "*" },
@@ -347,5 +364,6 @@ export function hasTrait(name: string, ...traits: readonly Trait[]): boolean {
 /** Tests for a built-in that has a row, and that only computes, apart from the traits that are `permitted`. */
 export function onlyComputes(name: string, ...permitted: readonly Trait[]): boolean {
   const traits = traitsOf(name);
-  return traits.length > 0 && traits.every((trait) => ["pure", "data", "stateless", ...permitted].includes(trait));
+  const harmless: readonly Trait[] = ["pure", "data", "stateless", "visits", "searches", "holds", ...permitted];
+  return traits.length > 0 && traits.every((trait) => harmless.includes(trait));
 }

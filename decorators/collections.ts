@@ -16,7 +16,7 @@ export const SET_OPERATIONS: readonly string[] = [
 
 const READERS = ["has", "keys", "values", "entries", "forEach"];
 
-const METHODS = {
+export const METHODS = {
   Map: { readers: ["get", ...READERS], mutators: ["set", "delete", "clear", ...UPSERTS] },
   Set: { readers: [...READERS, ...SET_OPERATIONS], mutators: ["add", "delete", "clear"] },
 };

@@ -1,3 +1,4 @@
+import { SHARED_INPUTS } from "../../decorators/ambient.ts";
 import { hasTrait, listedTraits, listOwners, onlyComputes, tableName, traitsOf } from "../../decorators/builtIns.ts";
 import { knownMethods, mutatorsOf } from "../../decorators/collections.ts";
 import { INTL_CLASSES, MUTATORS } from "../../decorators/constants.ts";
@@ -58,6 +59,10 @@ describe("the table of built-ins", () => {
     const methods = stateless.flatMap((name) => MEMBERS[`${name}.prototype`]?.map((key) => `${name}.prototype.${key}`));
     expect(stateless).toEqual(expect.arrayContaining(["Temporal.PlainDate", "crypto:.KeyObject", "TextEncoder"]));
     expect(methods.filter((name) => name !== undefined && hasTrait(name, "changes"))).toEqual([]);
+  });
+
+  it("knows the inputs that the constructors of a service share", () => {
+    expect(SHARED_INPUTS.filter((name) => !hasTrait(name, "clock", "draws"))).toEqual([]);
   });
 
   it("agrees with the lists that the runtime links", () => {

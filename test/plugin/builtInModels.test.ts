@@ -1,7 +1,9 @@
 import { hasTrait, onlyComputes, traitsOf, type Trait } from "../../decorators/builtIns.ts";
+import { NODE_ROWS } from "../../plugin/core/library/nodeLibrary.ts";
+import { PURE_ROWS } from "../../plugin/core/library/pureRows.ts";
 import { RIVEN_ROWS } from "../../plugin/core/library/riven.ts";
 import type { Row } from "../../plugin/core/library/row.ts";
-import { ROWS } from "../../plugin/core/library/table.ts";
+import { builtInOf, ROWS } from "../../plugin/core/library/table.ts";
 import { listModels } from "../../plugin/frontend/plain/pointsTo/library.ts";
 
 const OUTSIDE: readonly Trait[] = ["clock", "draws", "mayDraw", "environment", "measures", "io", "evaluates"];
@@ -10,27 +12,12 @@ const OUTSIDE: readonly Trait[] = ["clock", "draws", "mayDraw", "environment", "
 const NOT_OF_NODE =
   /^(?:new )?(?:\$|riven|@nestjs|class-|ambient|Reflect\.\w*[mM]etadata|TypedArray\.|Generator\.)|@@|^[A-Z]\w+#/;
 
-function inTable(name: string): string {
-  const path = name.replace(/^new /, "").replace(/#$/, ":").replace("#", ":.");
-  return path.replace(/^(?=(?:Hash|Hmac|Verify|KeyObject)\.)/, "crypto:.");
-}
-
 function agrees(name: string, row: Row): boolean {
   const changes = hasTrait(name, "changes");
   switch (row.class) {
-    case "pure": {
-      // The table has no rows for accessors. A model may hold only for the operands that `applies` selects.
-      if (row.getter === true) return true;
-      const isConditional = row.applies !== undefined;
-      const ofModel: readonly Trait[] = [
-        ...((row.changes ?? row.stateful ?? isConditional) ? (["changes"] as const) : []),
-        ...(row.rewinds === true ? (["changesArgument"] as const) : []),
-        ...(isConditional ? (["clockByDefault"] as const) : []),
-        ...((row.local ?? row.zoned ?? isConditional) ? (["local"] as const) : []),
-      ];
-      const isLocal = row.local === undefined || hasTrait(name, "local");
-      return onlyComputes(name, "iterator", ...ofModel) && isLocal && (row.changes !== true || changes);
-    }
+    case "pure":
+      // Only a model that holds for some operands may leave out a change.
+      return row.getter === true || !changes || row.changes === true || (row.stateful ?? row.applies) !== undefined;
     case "input":
       return row.source === "clock" ? hasTrait(name, "clock", "clockByDefault") : hasTrait(name, "draws");
     case "rearrange":
@@ -52,7 +39,11 @@ describe("no model contradicts the table of built-ins", () => {
   it("in the abstract interpreter", () => {
     const rows = [...ROWS].filter(([name]) => !NOT_OF_NODE.test(name) && !RIVEN_ROWS.has(name));
     expect(rows.length).toBeGreaterThan(500);
-    expect(rows.filter(([name, row]) => !agrees(inTable(name), row)).map(([name]) => name)).toEqual([]);
+    expect(rows.filter(([name, row]) => !agrees(builtInOf(name), row)).map(([name]) => name)).toEqual([]);
+  });
+
+  it("or is dropped by it", () => {
+    expect([...PURE_ROWS, ...NODE_ROWS].map(([name]) => name).filter((name) => !ROWS.has(name))).toEqual([]);
   });
 
   it("in the points-to analysis, whose models record no input", () => {

@@ -14,16 +14,15 @@ import { SET_OPERATIONS } from "../../../decorators/collections.ts";
 import { rows, type NamedRows } from "./pureRows.ts";
 
 const ITERATOR = "Iterator.prototype.";
-const ITERATOR_VISITORS = "forEach some every find reduce map filter flatMap";
 /** The helpers that a generator inherits too. */
-export const ITERATOR_HELPERS: readonly string[] = `${ITERATOR_VISITORS} toArray take drop`.split(" ");
+export const ITERATOR_HELPERS: readonly string[] =
+  "forEach some every find reduce map filter flatMap toArray take drop".split(" ");
 
 export const COLLECTION_ROWS: NamedRows = [
   ...rows("Map.prototype.", "getOrInsert", { class: "model" }),
   ...rows("", "Map.prototype.getOrInsertComputed Map.groupBy Object.groupBy", { class: "model", callback: { at: 1 } }),
   ...rows("Set.prototype.", SET_OPERATIONS.join(" "), { class: "model" }),
-  ...rows(ITERATOR, ITERATOR_VISITORS, { class: "model", callback: { at: 0 } }),
-  ...rows(ITERATOR, "toArray take drop", { class: "model" }),
+  ...rows(ITERATOR, ITERATOR_HELPERS.join(" "), { class: "model" }),
   ...rows("$", "operandSize limit taken dropped", { class: "model" }),
 ];
 

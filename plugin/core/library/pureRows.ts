@@ -86,7 +86,7 @@ const STRINGS: NamedRows = [
   // Parsed JSON may be a text, and then `claims.sub` or `post.link` finds a method that writes HTML.
   ...rows(STRING, "sub big small bold fixed", pure("string", takes(string))),
   ...rows(STRING, "link anchor", pure("string", takes(string, string))),
-  ...rows(STRING, "toLocaleLowerCase toLocaleUpperCase", pure("string", withoutOptions(string), { local: always })),
+  ...rows(STRING, "toLocaleLowerCase toLocaleUpperCase", pure("string", withoutOptions(string))),
   ...rows(STRING, "charAt slice substring substr", pure("string", takes(string, numeric, numeric))),
   ...rows(STRING, "at", pure(["string", "undefined"], takes(string, numeric))),
   ...rows(STRING, "charCodeAt", pure("number", takes(string, numeric))),
@@ -338,7 +338,10 @@ const INSTANCES: NamedRows = [
   ...rows(
     "TextDecoder.prototype.",
     "decode",
-    pure("string", takes(is("TextDecoder"), is("bytes", "Buffer")), { applies: takes(anything, anything, absent) }),
+    pure("string", takes(is("TextDecoder"), is("bytes", "Buffer")), {
+      applies: takes(anything, anything, absent),
+      changes: false,
+    }),
   ),
   ...rows("new ", "URL", pure({ instance: "URL" })),
   ...rows("URL.", "canParse", pure("boolean", takes(anything, string, either(absent, string)))),
@@ -362,7 +365,7 @@ const INSTANCES: NamedRows = [
     pure("pairs", always, { applies: takes(is("URLSearchParams")) }),
   ),
   ...rows("URLSearchParams.prototype.", "toString", pure("string")),
-  ...rows("URLSearchParams.prototype.", "set append delete sort", pure("undefined", undefined, { changes: true })),
+  ...rows("URLSearchParams.prototype.", "set append delete sort", pure("undefined")),
 ];
 
 const date = is("Date");
@@ -385,14 +388,11 @@ export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_
 });
 const FIELDS = "FullYear Month Date Hours Minutes Seconds Milliseconds";
 const DATES: NamedRows = [
-  ...rows("Date.prototype.get", `${FIELDS} Day TimezoneOffset`, pure("number", takes(date), { local: always })),
-  ...rows("Date.prototype.set", FIELDS, pure("number", undefined, { changes: true, local: always })),
-  ...rows("Date.prototype.to", "String DateString TimeString", pure("string", takes(date), { local: always })),
-  ...rows(
-    "Date.prototype.toLocale",
-    "String DateString TimeString",
-    pure("string", withoutOptions(date), { local: always }),
-  ),
+  ...rows("Date.prototype.get", `${FIELDS} Day TimezoneOffset`, pure("number", takes(date))),
+  ...rows("Date.prototype.set", `${FIELDS} Time`, pure("number")),
+  ...rows("Date.prototype.setUTC", FIELDS, pure("number")),
+  ...rows("Date.prototype.to", "String DateString TimeString", pure("string", takes(date))),
+  ...rows("Date.prototype.toLocale", "String DateString TimeString", pure("string", withoutOptions(date))),
   ...rows(
     "Date.",
     "parse",
@@ -400,18 +400,9 @@ const DATES: NamedRows = [
       zoned: (_, [first] = []) => first === undefined || !isUniversal(first),
     }),
   ),
-  ...rows(
-    "Date.prototype.set",
-    "Time UTCFullYear UTCMonth UTCDate UTCHours UTCMinutes UTCSeconds UTCMilliseconds",
-    pure("number", undefined, { changes: true }),
-  ),
   ...rows("Date.", "UTC", pure("number", takesAll(anything, numeric))),
-  ...rows(
-    "Date.prototype.",
-    `getTime valueOf getUTCFullYear getUTCMonth getUTCDate getUTCDay getUTCHours getUTCMinutes getUTCSeconds
-     getUTCMilliseconds`,
-    pure("number", takes(date)),
-  ),
+  ...rows("Date.prototype.", "getTime valueOf", pure("number", takes(date))),
+  ...rows("Date.prototype.getUTC", `${FIELDS} Day`, pure("number", takes(date))),
   ...rows("Date.prototype.", "toUTCString", pure("string", takes(date))),
   ...rows("Date.prototype.", "toJSON", pure(["string", "null"], takes(date))),
   ...rows(

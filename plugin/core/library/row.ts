@@ -122,16 +122,16 @@ export interface PureRow {
   readonly constructs?: true;
   /**
    * The member also changes its receiver, which must be an instance that this code has created. An object that it
-   * returns is a part of the receiver.
+   * returns is a part of the receiver. @defaultValue the verdict of the table of built-ins
    */
-  readonly changes?: true;
+  readonly changes?: boolean;
   /**
    * Holds if the result may depend on the time zone, on which only the processes of one node agree. @defaultValue never
    */
   readonly zoned?: CallTest;
   /**
    * Holds if the call consults the time zone or the locale whatever its values are, which contradicts
-   * `pure`. @defaultValue never
+   * `pure`. @defaultValue the verdict of the table of built-ins
    */
   readonly local?: CallTest;
   /**

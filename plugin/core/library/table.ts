@@ -1,5 +1,6 @@
 /**
- * The library table: an allow-list of the built-ins whose behaviour the analysis knows, with one row for each.
+ * The library table: an allow-list of the built-ins whose behaviour the analysis knows, with one row for each. A row is
+ * a model of the result. The verdict, such as that a method changes its receiver, comes from the table of built-ins.
  *
  * Exact, because the table has a row for `Object.keys`:
  *
@@ -11,6 +12,7 @@
  */
 import { methodOperator } from "../../model/operator.ts";
 import { isBuiltin } from "node:module";
+import { hasTrait, onlyComputes, traitsOf } from "../../../decorators/builtIns.ts";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { COLLECTION_ROWS, ITERATOR_HELPERS } from "./collectionModels.ts";
 import { DECORATOR_ROWS } from "./decoratorRows.ts";
@@ -22,7 +24,7 @@ import { NEW_DATE, PURE_ROWS, rows, type NamedRows } from "./pureRows.ts";
 import { CONTINUATION_ROWS } from "./continuationModels.ts";
 import { RIVEN_ROWS } from "./riven.ts";
 import { TEMPORAL_ROWS } from "./temporalRows.ts";
-import type { Intrinsic, Row } from "./row.ts";
+import type { InputRow, Intrinsic, Row } from "./row.ts";
 
 /** Gives each member the primitive of the same name. */
 function primitives(prefix: string, ...names: readonly Intrinsic[]): NamedRows {
@@ -37,13 +39,22 @@ function constants<Name extends string>(
   return names.map((name) => [prefix + name, { class: "constant", value: owner[name] }]);
 }
 
+/** Returns the name of a row in the table of built-ins. */
+export function builtInOf(name: string): string {
+  const path = name.replace(/^new /, "").replace(/#$/, ":").replace("#", ":.");
+  return path.replace(/^TypedArray/, "Uint8Array").replace(/^(?=(?:Hash|Hmac|Verify|KeyObject)\.)/, "crypto:.");
+}
+
+function input(name: string, details: Omit<InputRow, "class" | "source">): NamedRows[number] {
+  return [name, { class: "input", source: hasTrait(builtInOf(name), "draws") ? "random" : "clock", ...details }];
+}
+
 const ARRAY = "Array.prototype.";
 const BYTES = "Uint8Array.prototype.";
 const ERRORS = "Error EvalError RangeError ReferenceError SyntaxError TypeError URIError";
 const VISITORS = "forEach some every find findIndex findLast findLastIndex reduce reduceRight";
 const MODEL: Row = { class: "model" };
 const SINK: Row = { class: "sink" };
-const VISITOR: Row = { class: "model", callback: { at: 0 } };
 
 const MEMORY: NamedRows = [
   ...primitives("Map.prototype.", "get", "set", "has", "delete", "clear", "size", "keys", "values", "entries"),
@@ -105,15 +116,15 @@ const REARRANGING: NamedRows = [
 ];
 
 const MODELLED: NamedRows = [
-  ...rows(ARRAY, `${VISITORS} map filter flatMap`, VISITOR),
+  ...rows(ARRAY, `${VISITORS} map filter flatMap`, MODEL),
   ...rows(ARRAY, "sort toSorted", { class: "model", callback: { at: 0, isOptional: true } }),
   ...["slice", "concat", "toReversed", "flat", "with", "toSpliced"].flatMap((name) =>
     rows(ARRAY, name, { class: "model", term: methodOperator(name) }),
   ),
-  ...rows(BYTES, `${VISITORS} map filter`, VISITOR),
+  ...rows(BYTES, `${VISITORS} map filter`, MODEL),
   ...rows(BYTES, "sort", { class: "model", callback: { at: 0, isOptional: true } }),
-  ...rows("TypedArray.prototype.", "map filter", VISITOR),
-  ...rows("", "Map.prototype.forEach Set.prototype.forEach URLSearchParams.prototype.forEach", VISITOR),
+  ...rows("TypedArray.prototype.", "map filter", MODEL),
+  ...rows("", "Map.prototype.forEach Set.prototype.forEach URLSearchParams.prototype.forEach", MODEL),
   ...rows("WeakSet.prototype.", "add has delete", MODEL),
   ...rows("", "Array.from", { class: "model", callback: { at: 1, isOptional: true } }),
   ...rows("", "Array Array.of Array.prototype.at", MODEL),
@@ -128,12 +139,12 @@ const MODELLED: NamedRows = [
 ];
 
 const OUTSIDE: NamedRows = [
-  ...rows("", "Date.now performance.now", { class: "input", source: "clock", result: "number" }),
-  ...rows("new ", "Date", { class: "input", source: "clock", result: "number", applied: NEW_DATE }),
-  ...rows("Math.", "random", { class: "input", source: "random", result: "number", bits: 52 }),
-  ...rows("crypto", ".randomUUID #randomUUID", { class: "input", source: "random", result: "string", bits: 122 }),
-  ...rows("crypto#", "randomInt", { class: "input", source: "random", result: "number", bounded: true }),
-  ...rows("crypto#", "randomBytes", { class: "input", source: "random", result: "buffer", bits: "per byte" }),
+  ...["Date.now", "performance.now"].map((name) => input(name, { result: "number" })),
+  input("new Date", { result: "number", applied: NEW_DATE }),
+  input("Math.random", { result: "number", bits: 52 }),
+  ...["crypto.randomUUID", "crypto#randomUUID"].map((name) => input(name, { result: "string", bits: 122 })),
+  input("crypto#randomInt", { result: "number", bounded: true }),
+  input("crypto#randomBytes", { result: "buffer", bits: "per byte" }),
   ...rows("console.", "log info warn error debug trace dir table group groupCollapsed groupEnd assert", SINK),
   ...rows("console.", "time timeEnd count countReset", SINK),
 ];
@@ -149,22 +160,36 @@ const VALUES: NamedRows = [
   ...constants("Number.", Number, "NaN", "POSITIVE_INFINITY", "NEGATIVE_INFINITY"),
 ];
 
+/**
+ * Completes a row with its verdict. Without a verdict, or with one that the row cannot express, the built-in is opaque.
+ * The table has no accessors, and no helpers of models.
+ */
+function withVerdict([name, row]: NamedRows[number]): NamedRows {
+  if (/\$|@@|\.size$|^riven/.test(name) || "getter" in row) return [[name, row]];
+  const builtIn = builtInOf(name);
+  if (traitsOf(builtIn).length === 0) return [];
+  if (row.class === "input" || row.class === "namespace") return [[name, row]];
+  if (hasTrait(builtIn, "clock", "draws", "mayDraw", "environment", "measures", "io", "evaluates")) return [];
+  if (row.class === "model") return [[name, hasTrait(builtIn, "visits") ? { ...row, callback: { at: 0 } } : row]];
+  if (row.class !== "pure") return [[name, row]];
+  const verdict = {
+    changes: hasTrait(builtIn, "changes") && row.stateful !== true,
+    ...(hasTrait(builtIn, "local") && row.zoned === undefined && { local: () => true }),
+  };
+  const isExpressed = onlyComputes(builtIn, "iterator", "local", "changes", "changesArgument", "clockByDefault");
+  return isExpressed ? [[name, { ...verdict, ...row }]] : [];
+}
+
+const OF_NODE: NamedRows = [
+  ...[PURE_ROWS, MEMORY, REARRANGING, MODELLED, COLLECTION_ROWS, EMITTER_ROWS, INTL_ROWS, TEMPORAL_ROWS].flat(),
+  ...[CONTINUATION_ROWS, NODE_ROWS, OUTSIDE, VALUES].flat(),
+];
+
 /** Every row, by name. */
 export const ROWS: ReadonlyMap<string, Row> = new Map([
-  ...PURE_ROWS,
-  ...MEMORY,
-  ...REARRANGING,
-  ...MODELLED,
-  ...COLLECTION_ROWS,
-  ...EMITTER_ROWS,
-  ...INTL_ROWS,
-  ...TEMPORAL_ROWS,
-  ...CONTINUATION_ROWS,
-  ...NODE_ROWS,
+  ...OF_NODE.flatMap(withVerdict),
   ...DECORATOR_ROWS,
   ...NEST_ROWS,
-  ...OUTSIDE,
-  ...VALUES,
   ...RIVEN_ROWS,
 ]);
 

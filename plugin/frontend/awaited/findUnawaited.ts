@@ -17,6 +17,7 @@ import { membersOf, PendingTypes } from "./pendingTypes.ts";
 import { assigneeOf, initialisedBy, isDiscarded, isExpected, isInTry, isPassedOn, isSource } from "./positions.ts";
 import { isSpread, isTested, literalAround, returnerOf } from "./positions.ts";
 import { isAny, ReceivedValues } from "./receivedValues.ts";
+import { hasTrait } from "../../../decorators/builtIns.ts";
 
 export interface Unawaited {
   readonly node: ts.Expression;
@@ -33,7 +34,7 @@ export interface UnawaitedSearch {
 }
 
 /** These methods of an array use its elements without a callback that the search could read. */
-const USING_ELEMENTS = new Set(["join", "toString", "includes", "indexOf", "lastIndexOf", "sort", "toSorted"]);
+const CONVERTING_ELEMENTS = new Set(["join", "toString", "sort", "toSorted"]);
 const TESTING_ELEMENTS = new Set(["filter", "some", "every", "find", "findIndex", "findLast", "findLastIndex"]);
 
 /** @param files Those whose types may have the mark. */
@@ -239,7 +240,8 @@ class Search {
     const call = callOf(access);
     if (element === undefined || call === undefined || !ts.isCallExpression(call)) return false;
     if (!membersOf(element).every((member) => this.#types.isPending(member))) return false;
-    return USING_ELEMENTS.has(name) || (TESTING_ELEMENTS.has(name) && !call.arguments.some(ts.isFunctionLike));
+    if (hasTrait(`Array.prototype.${name}`, "searches")) return true;
+    return CONVERTING_ELEMENTS.has(name) || (TESTING_ELEMENTS.has(name) && !call.arguments.some(ts.isFunctionLike));
   }
 
   /** `requests.set(id, request)` and `requests.shift()` start no call. */

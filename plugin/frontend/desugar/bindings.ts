@@ -10,6 +10,7 @@ import { isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts
 import { visitTree } from "../syntax/walk.ts";
 import { projectFile, variableSymbol } from "./modules.ts";
 import { hasModifier, isErased, isStatic, isVar, isVarScope, literalKey, thisContainer } from "./nodes.ts";
+import { traitsOf } from "../../../decorators/builtIns.ts";
 
 const assignedNames = memoise((file: ts.SourceFile): readonly ts.Identifier[] => {
   const found: ts.Identifier[] = [];
@@ -31,13 +32,6 @@ export type ResolvedName =
 
 /** The variables that desugaring introduces. `class` is the binding that a class has inside its own body. */
 type Hidden = "this" | "new.target" | "super" | "class" | "key" | "argument" | "arguments";
-
-/** The globals that Node adds to the language. A declaration file cannot change what they are. */
-const NODE_GLOBALS: ReadonlySet<string> = new Set([
-  ...["globalThis", "console", "process", "performance", "crypto", "fetch", "Buffer", "URL", "URLSearchParams"],
-  ...["TextEncoder", "TextDecoder", "structuredClone", "atob", "btoa", "queueMicrotask"],
-  ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
-]);
 
 export class Bindings {
   readonly checker: ts.TypeChecker;
@@ -183,7 +177,8 @@ export class Bindings {
     const { name } = symbol;
     const isGlobal = this.checker.resolveName(name, undefined, ts.SymbolFlags.Value, false) === symbol;
     const isStandard = (node: ts.Node): boolean => this.program.isSourceFileDefaultLibrary(node.getSourceFile());
-    const isKnown = NODE_GLOBALS.has(name) || symbol.declarations?.some(isStandard) === true;
+    // A declaration file cannot change what the globals of Node are.
+    const isKnown = traitsOf(name).length > 0 || symbol.declarations?.some(isStandard) === true;
     return { kind: "library", name: this.isLibrary || (isGlobal && isKnown) ? name : `ambient#${name}` };
   }
 

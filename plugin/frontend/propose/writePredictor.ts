@@ -17,7 +17,6 @@ import { isError } from "../../diagnostics/diagnostic.ts";
 import { memoise } from "../../model/term.ts";
 import { isCallee, type FunctionWithBody } from "../ahead/callGraph.ts";
 import { isInside } from "../ahead/copyCode.ts";
-import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { leaves } from "../ahead/suggestPredictors.ts";
 import { isAssignment, isPath } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
@@ -30,18 +29,8 @@ import { ownerOf, type CallRoutes } from "./hotCalls.ts";
 import { EditBlocker } from "./editBlocker.ts";
 import { copyWithReferences, type PredictorCode } from "./predictorCode.ts";
 import { styleOf, type SourceStyle } from "./sourceStyle.ts";
-
-/** The methods of the library that call their callback for each element. */
-const LOOPS: ReadonlySet<string> = new Set([
-  "forEach",
-  "map",
-  "flatMap",
-  "filter",
-  "every",
-  "some",
-  "find",
-  "findIndex",
-]);
+import { hasTrait } from "../../../decorators/builtIns.ts";
+import { builtInNameOf } from "../syntax/builtInName.ts";
 
 /** Each method returns statements, or nothing if they would make no pure call. */
 export class PredictorWriter {
@@ -198,7 +187,7 @@ export class PredictorWriter {
     if (!ts.isPropertyAccessExpression(method) || callback === undefined || !isCallee(callback)) return undefined;
     const declaration = this.application.graph.declarationOf(method);
     const [element, index] = callback.parameters;
-    const isLoop = declaration !== undefined && isOfStandardLibrary(declaration) && LOOPS.has(method.name.text);
+    const isLoop = hasTrait(builtInNameOf(declaration) ?? "", "visits") && !method.name.text.startsWith("reduce");
     const body = isLoop ? this.#iteration(callback.body) : [];
     if (element === undefined || body.length === 0) return undefined;
     const [list, name] = [this.#copy(method.expression), this.#copy(element.name)];

@@ -1,6 +1,7 @@
 /** Calls of methods, with the models of those of the built-in classes. A method without a row changes its receiver. */
 import { ts } from "ts-morph";
 import { hasTrait, listedTraits, listOwners, onlyComputes } from "../../../../decorators/builtIns.ts";
+import { SET_OPERATIONS } from "../../../../decorators/collections.ts";
 import { cached } from "../../../model/lookUp.ts";
 import { builtInNameOf } from "../../syntax/builtInName.ts";
 import { isOfStandardLibrary } from "../../syntax/isOfStandardLibrary.ts";
@@ -25,13 +26,6 @@ const oneOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/
 const SELECTORS = oneOf("get at find findLast pop shift getOrInsert getOrInsertComputed");
 const COPIERS = oneOf(`slice filter concat toSorted toReversed toSpliced with toArray take drop splice flat map flatMap
   union intersection difference symmetricDifference values keys entries`);
-/** These take no callback, so a function among their arguments is only stored or compared. */
-const STORING =
-  oneOf(`push unshift add set fill splice toSpliced with concat getOrInsert has get delete includes indexOf
-  lastIndexOf off removeListener removeAllListeners`);
-/** In a collection, these look for their first argument by identity. */
-const SEARCHING = oneOf("includes indexOf lastIndexOf has get set add delete getOrInsert getOrInsertComputed");
-const OF_TWO_SETS = oneOf("union intersection difference symmetricDifference isSubsetOf isSupersetOf isDisjointFrom");
 const LISTENING = oneOf("on once addListener prependListener prependOnceListener addEventListener");
 const CONTINUING = oneOf("then catch finally");
 /** The methods of strings that return an object or take a callback. A string is no value of the analysis. */
@@ -196,12 +190,11 @@ export function callBuiltin(heap: Operations, name: string, callee: ts.Node, cal
   const keys = union(
     ...self.map((value) => (heap.builtinClassOf(value) === "Map" ? heap.load(value, KEYS) : elements)),
   );
-  const sought = SEARCHING.has(name) ? operand(call, 0) : [];
-  if (sought.length > 0 && mayBeOfCollection(heap.checker, callee)) heap.compare(node, sought, keys);
-  if (OF_TWO_SETS.has(name))
+  if (rows.some((row) => hasTrait(row, "searches"))) heap.compare(node, operand(call, 0), keys);
+  if (SET_OPERATIONS.includes(name))
     compareKeys(heap, isAccess(callee) ? callee.expression : node, union(keys, heap.iterate(given, node)));
   const isReducing = name === "reduce" || name === "reduceRight";
-  const returned = STORING.has(name) ? [] : callBack(heap, name, call, elements, keys);
+  const returned = rows.some((row) => hasTrait(row, "holds")) ? [] : callBack(heap, name, call, elements, keys);
 
   // The helpers of an iterator consume it, and store nothing in it.
   const isReading = !changes || (rows.length > 0 && rows.every(isIteratorHelper));
@@ -257,7 +250,7 @@ function recordUse(heap: Operations, name: string, rows: readonly string[], call
   const { node, self } = call;
   const given = operandsFrom(call, 0);
   for (const row of rows) recordInputs(heap, row, call);
-  if (!STORING.has(name) && !name.startsWith("reduce")) consumeIterators(heap, given, node);
+  if (!rows.some((row) => hasTrait(row, "holds")) && !name.startsWith("reduce")) consumeIterators(heap, given, node);
   if (rows.includes(`RegExp.prototype.${name}`) && hasTrait(`RegExp.prototype.${name}`, "changes"))
     advance(heap, node, isAccess(callee) && callee.parent === node ? callee.expression : undefined, self);
   const changers = rows.filter((row) => hasTrait(row, "changesArgument"));
@@ -266,13 +259,6 @@ function recordUse(heap: Operations, name: string, rows: readonly string[], call
   const isUnknown = rows.length === 0 || !rows.every(isDescribed);
   const changed = changers.length > 0 ? given : given.filter((value) => isUnknown && heap.hasHiddenState(value));
   if (changed.length > 0) heap.record("write", node, changed, ELEMENTS);
-}
-
-/** A Buffer or a typed array has methods of the same names, which look at the content of their argument. */
-function mayBeOfCollection(checker: ts.TypeChecker, callee: ts.Node): boolean {
-  const owner = checker.getSymbolAtLocation(callee)?.declarations?.[0]?.parent;
-  if (owner === undefined || !ts.isInterfaceDeclaration(owner) || !isOfStandardLibrary(owner)) return true;
-  return /^(?:Readonly|Weak)?(?:Array|Map|Set)$/.test(owner.name.text);
 }
 
 function mayBeList({ kind }: AbstractObject): boolean {

@@ -282,7 +282,8 @@ const TABLE: { readonly [owners: string]: Members } = {
     environment: "EOL arch availableParallelism endianness homedir hostname platform tmpdir type",
     measures: "[a-z]*",
   },
-  "net:": { pure: "isIP isIPv4 isIPv6", io: "connect createConnection createServer" },
+  "net:": { pure: "isIP isIPv4 isIPv6 BlockList", io: "connect createConnection createServer" },
+  "net:.BlockList.prototype": { pure: "check toJSON", changes: "add* fromJSON" },
   "net:.Socket.prototype net:.Server.prototype": { io: "connect listen" },
   "http: https: http2: tls: dgram:": {
     pure: "METHODS STATUS_CODES",

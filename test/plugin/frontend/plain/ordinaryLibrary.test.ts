@@ -133,6 +133,10 @@ const METHODS: { readonly [title: string]: string | readonly [module: string, bo
     "return BigInt.asUintN(64, BigInt(text) * 31n).toString(36) + Math.max(...e.items.map(({ price }) => price)).toFixed(2);",
   "headers and blobs":
     "const headers = new Headers(e.notes); headers.append('a', text); e.text = await new Blob([text]).text(); return [...headers];",
+  "a list of addresses": [
+    'import { BlockList } from "node:net";',
+    "const banned = new BlockList(); for (const net of e.tags) banned.addSubnet(net, 24); return banned.check(text);",
+  ],
   "a borrowed method":
     "return Object.prototype.hasOwnProperty.call(e.notes, text) && Object.prototype.toString.call(e.at);",
   "a frozen copy": [

@@ -38,6 +38,11 @@ const CASES: { readonly [title: string]: Case } = {
     "RVN108",
     'if (!memo.has(text)) { if (memo.size > 9) memo.clear(); memo.set(text, text); } if (text) f(""); return memo.get(text) ?? "";',
   ),
+  "a miss that yields": using(
+    "RVN108",
+    "const memo = new Map<string, string>(); function* f(text: string) { if (!memo.has(text)) { yield text; memo.set(text, text); } }",
+    "[...f(text)]",
+  ),
   "a `var` that a miss sets": withMemo(
     "RVN108",
     "if (!memo.has(text)) { var isNew: boolean | undefined = true; memo.set(text, text); } return String(isNew);",

@@ -104,6 +104,8 @@ export type PlainRoute =
       readonly fields: { readonly [field: string]: Gathered };
       /** The fields of which it reads only these keys. A key with an element stands for one key for each element. */
       readonly only?: { readonly [field: string]: readonly KeyTerm[] };
+      /** Present if the entries may hold objects without a copy. The method uses only these members of them. */
+      readonly members?: readonly ReadMember[];
     }
   /**
    * It is synchronous, changes nothing, and returns an array to which each entry of the field contributes by itself. Each
@@ -121,9 +123,17 @@ export interface SweepRoute {
   readonly isOrdered?: true;
   /** It loops over the list at this path in the arguments. Each thread takes the elements whose keys it owns. */
   readonly split?: OwnedKey & { readonly list: readonly string[] };
+  /** It changes nothing, so it may throw anywhere. */
+  readonly isReading?: true;
 }
 
-/** How much of a field a method reads. With `entries`, the values are plain data or instances of immutable classes. */
+/** A property or a getter, or a method with its arguments. */
+export interface ReadMember {
+  readonly name: string;
+  readonly operands?: readonly KeyTerm[];
+}
+
+/** How much of a field a method reads. */
 export type Gathered = "size" | "keys" | "entries";
 
 /** A key, with the part of it that selects the thread if that is not all. */

@@ -17,14 +17,14 @@ import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { classTestsOf, type ClassTests, type PayloadRules } from "../wire/codec/payloadRules.ts";
 import { admitsRecord, isObject } from "../wire/codec/plainData.ts";
 import { FIRST_INSPECTIONS, TreeWalk, type InspectionBudget, type TreeRules } from "../wire/codec/treeWalk.ts";
-import { flatten, type Unknown } from "./packing/flatten.ts";
+import { flatten, type FlattenRules, type Unknown } from "./packing/flatten.ts";
 import { restore } from "./packing/restore.ts";
 import { SharedExports } from "./packing/sharedExports.ts";
 
 /** A value as a part of a payload. */
 export type Wrapped = { readonly data: unknown } | { readonly packed: Uint8Array };
 
-export interface PackOptions {
+export interface PackOptions extends Pick<FlattenRules, "outcomesOf"> {
   /** Begins the path in a refusal. */
   readonly name: string;
   readonly unknown?: Unknown;
@@ -108,7 +108,10 @@ export class Packing {
   }
 
   /** @throws PayloadError if the value holds what it must refuse. */
-  packAs(value: unknown, { name, unknown = "refuse", isReceived = false, admits }: PackOptions): Uint8Array {
+  packAs(
+    value: unknown,
+    { name, unknown = "refuse", isReceived = false, admits, outcomesOf }: PackOptions,
+  ): Uint8Array {
     const { isHosted } = this;
     const { isInput, isPlain, hides } = this.#tests;
     const items = flatten(isHosted ? (ambient.plainView?.(value) ?? value) : value, name, unknown, {
@@ -119,6 +122,7 @@ export class Packing {
       hides,
       isReceived,
       constructs: true,
+      outcomesOf,
       onHidden: () => void (this.#inspectsAll = !isHosted),
     });
     // The receiver may send the value back.

@@ -6,8 +6,9 @@ import { hasNamedProperties, isLeaf, isMatch } from "../../wire/codec/treeWalk.t
 import { BUILT_IN_VALUES, findBuiltIn } from "./builtInValues.ts";
 import { isError, partsOfError, type ErrorProperty, type ErrorRules } from "./errorParts.ts";
 import { ARRAY, BUILT_IN, CONSTANT, CONSTRUCTED, END, ERROR, INSTANCE, LEAF, MAP } from "./items.ts";
-import { NOT_ENUMERABLE, OMITTED, PRIMITIVE, RECORD, SET, WITHOUT_PROTOTYPE } from "./items.ts";
+import { NOT_ENUMERABLE, OMITTED, PRIMITIVE, RECORD, SET, STAND_IN, WITHOUT_PROTOTYPE } from "./items.ts";
 import type { SharedExports } from "./sharedExports.ts";
+import type { Outcomes } from "./standIn.ts";
 
 /**
  * The treatment of what no thread can restore: a function, or an instance of an unknown class. An error may refer to a
@@ -23,6 +24,8 @@ export interface FlattenRules extends ErrorRules {
   readonly admits: (prototype: object) => boolean;
   /** Is told of a property that only an inspection finds. */
   readonly onHidden: () => void;
+  /** If present, what has no copy gets a stand-in, and so does a record with a function or a getter. */
+  readonly outcomesOf?: ((object: object) => Outcomes) | undefined;
 }
 
 /** An object that has occurred. */
@@ -62,7 +65,7 @@ class Flattening {
   }
 
   #add(value: unknown, holder: Node | undefined, step: Step, mode: Unknown): void {
-    if (isObject(value)) {
+    if (isObject(value) || (typeof value === "function" && this.#rules.outcomesOf !== undefined)) {
       const number = this.#numbers.get(value);
       if (number === undefined) this.#addObject(value, holder, step, mode);
       else this.#items.push(~number);
@@ -71,7 +74,7 @@ class Flattening {
   }
 
   #addObject(object: object, holder: Node | undefined, step: Step, mode: Unknown): void {
-    const { constants, exports, admits } = this.#rules;
+    const { constants, exports, admits, outcomesOf } = this.#rules;
     const begin = (code: number, content: Node["content"], ...operands: readonly unknown[]): void => {
       this.#numbers.set(object, this.#nodes.push({ object, code, mode, holder, step, content }) - 1);
       this.#items.push(code, ...operands);
@@ -79,6 +82,8 @@ class Flattening {
     const place = constants?.get(object);
     if (place !== undefined) return begin(CONSTANT, 0, place);
     const prototype = Reflect.getPrototypeOf(object);
+    if (outcomesOf !== undefined && holdsCode(object, prototype))
+      return begin(STAND_IN, 0, typeof object === "function");
     if (prototype === Object.prototype) return begin(RECORD, 0);
     if (prototype === null) return begin(WITHOUT_PROTOTYPE, 0);
     if (isError(object)) {
@@ -104,6 +109,7 @@ class Flattening {
     const builtIn = findBuiltIn(object);
     if (builtIn !== undefined) return begin(BUILT_IN, 0, builtIn, BUILT_IN_VALUES[builtIn]?.partsOf(object as never));
     if (kind === "record" && admitsRecord(object, admits)) return begin(RECORD, 0);
+    if (outcomesOf !== undefined) return begin(STAND_IN, 0, false);
     if (!ignoresClass) return this.#leaveOut(object, holder, step, mode);
     if (hasToJson(object)) this.#add((object as Date).toJSON(), holder, step, "omit");
     else begin(RECORD, 0);
@@ -126,6 +132,7 @@ class Flattening {
         this.#add(entry, node, { key }, mode);
       }
     else if (code === SET) for (const member of object as Set<unknown>) this.#add(member, node, "values()", mode);
+    else if (code === STAND_IN) this.#add(this.#rules.outcomesOf?.(object), node, "", mode);
     else if (code === ARRAY) this.#addElements(node, object as readonly unknown[], content);
     else if (code >= RECORD && code <= INSTANCE) this.#addProperties(node, Reflect.ownKeys(object));
   }
@@ -191,6 +198,13 @@ class Flattening {
     const kind = isObject(value) ? `an instance of ${String(classOf(value)?.constructor.name)}` : `a ${typeof value}`;
     this.#items.push(OMITTED, `${path} is ${kind}, which cannot be copied from another thread.`);
   }
+}
+
+function holdsCode(object: object, prototype: object | null): boolean {
+  if (typeof object === "function" || types.isProxy(object)) return true;
+  const isCode = (property: PropertyDescriptor): boolean =>
+    !("value" in property) || typeof property.value === "function";
+  return prototype === Object.prototype && Object.values(Object.getOwnPropertyDescriptors(object)).some(isCode);
 }
 
 function isText(value: unknown): value is string {

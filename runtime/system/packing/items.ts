@@ -31,6 +31,8 @@ export const ERROR = 10;
 export const CONSTRUCTED = 11;
 /** The reason why a property has no copy. Reading it throws. */
 export const OMITTED = 12;
+/** Whether it is a function. Its content is one value, the outcomes of its members; see standIn.ts. */
+export const STAND_IN = 13;
 
 /** A property is its name, or a list with the key of its registered symbol, and then its value. These may precede it. */
 export const NOT_ENUMERABLE = false;

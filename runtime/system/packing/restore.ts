@@ -2,8 +2,9 @@
 import { BUILT_IN_VALUES } from "./builtInValues.ts";
 import { construct, createError } from "./errorParts.ts";
 import { ARRAY, BUILT_IN, CONSTANT, CONSTRUCTED, END, ERROR, INSTANCE, LEAF, MAP } from "./items.ts";
-import { NOT_ENUMERABLE, OMITTED, PRIMITIVE, RECORD, SET, WITHOUT_PROTOTYPE } from "./items.ts";
+import { NOT_ENUMERABLE, OMITTED, PRIMITIVE, RECORD, SET, STAND_IN, WITHOUT_PROTOTYPE } from "./items.ts";
 import type { ConstantPlace, SharedExports } from "./sharedExports.ts";
+import { createStandIn, outcomesOfStandIns, type Outcomes } from "./standIn.ts";
 
 export function restore(items: readonly unknown[], exports: SharedExports): unknown {
   return new Restoration(items, exports).run();
@@ -55,6 +56,7 @@ class Restoration {
     if (code === SET) return new Set();
     const first = this.#next();
     if (code === LEAF) return first as object;
+    if (code === STAND_IN) return createStandIn(first as boolean);
     if (code === CONSTANT) return this.#exports.objectAt(first as ConstantPlace);
     if (code === BUILT_IN) return BUILT_IN_VALUES[first as number]?.create(...(this.#next() as never[])) as object;
     const known = this.#exports.classAt(first as number);
@@ -74,6 +76,7 @@ class Restoration {
     if (code === MAP)
       for (let n = 0; n < size; n++) (object as Map<unknown, unknown>).set(this.#value(), this.#value());
     else if (code === SET) for (let n = 0; n < size; n++) (object as Set<unknown>).add(this.#value());
+    else if (code === STAND_IN) outcomesOfStandIns.set(object, this.#value() as Outcomes);
     else if (code === ARRAY) {
       const array = object as unknown[];
       for (let n = 0; n < size; n++) array.push(this.#value());

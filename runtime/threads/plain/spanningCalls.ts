@@ -8,12 +8,13 @@
  * together are the state after exactly those calls.
  */
 import type { KeyTerm } from "../../../decorators/keyTerm.ts";
-import type { PlainRoute, SweepRoute } from "../../../decorators/plainService.ts";
+import type { PlainRoute, ReadMember, SweepRoute } from "../../../decorators/plainService.ts";
 import type { Packing, Wrapped } from "../../system/packing.ts";
+import type { Outcome, Outcomes } from "../../system/packing/standIn.ts";
+import { OutcomeUnknown } from "../../system/replies.ts";
 import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
 import { limitedTo, type PayloadRules } from "../../wire/codec/payloadRules.ts";
-import { isObject } from "../../wire/codec/plainData.ts";
 import { MAX_FORWARD_BYTES } from "../../wire/message.ts";
 import type { Entries, OwnedField } from "./ownedField.ts";
 import { comparePositions, SweepRuns, type SweepCall, type SweepRun } from "./sweepRuns.ts";
@@ -66,31 +67,40 @@ export class SpanningCalls {
   run(route: SpanningRoute, call: SpanningCall): Promise<unknown> | undefined {
     const finish = (content: () => Content): Promise<unknown> | undefined => this.#finish(route, call, content);
     if (route.kind !== "each") return finish(() => this.#contentOf(route, call));
-    const fail = (error: unknown): Promise<unknown> | undefined =>
+    const fail = (error: unknown, isHalfway: boolean): Promise<unknown> | undefined =>
       finish(() => {
-        throw error;
+        throw isHalfway && route.isReading !== true ? endedHalfway(error) : error;
       });
     let runs: readonly SweepRun[];
     try {
       runs = this.sweeps.run(route, call);
     } catch (error) {
-      return fail(error);
+      return fail(error, this.sweeps.hasBegun);
     }
+    const { hasBegun } = this.sweeps;
     if (!runs.some(({ result }) => result instanceof Promise)) return finish(() => shareOf(route, runs));
     // The method is async, but has done all of its work.
     const settled = runs.map(async ({ position, result }) => ({ position, result: await result }));
-    return Promise.all(settled).then((all) => finish(() => shareOf(route, all)), fail);
+    return Promise.all(settled).then(
+      (all) => finish(() => shareOf(route, all)),
+      (error: unknown) => fail(error, hasBegun),
+    );
   }
 
-  #finish(route: SpanningRoute, { id, method }: SpanningCall, contentOf: () => Content): Promise<unknown> | undefined {
+  #finish(
+    route: SpanningRoute,
+    { id, method, keysOf }: SpanningCall,
+    contentOf: () => Content,
+  ): Promise<unknown> | undefined {
     const { partition, packing, admits, send } = this.#options;
     let part: CallPart;
     try {
       const rules = limitedTo(MAX_FORWARD_BYTES - 1024, admits);
       const content = contentOf();
-      // An entry may hold what the method does not read, such as a timer.
-      const holdsObjects = route.kind === "gather" && Object.values(content as FieldContent).some(hasObjectValue);
-      const wrapped = holdsObjects ? { packed: packing.pack(content, "flatten") } : packing.wrap(content);
+      const outcomesOf = route.kind === "gather" && route.members ? readerOf(route.members, keysOf) : undefined;
+      const wrapped = outcomesOf
+        ? { packed: packing.packAs(content, { name: "entries", outcomesOf }) }
+        : packing.wrap(content);
       part = { call: id, content: encodePayload(wrapped, rules) };
     } catch (error) {
       part = { call: id, error: packing.pack(error, "omit") };
@@ -170,8 +180,31 @@ export class SpanningCalls {
   }
 }
 
-function hasObjectValue(part: Entries | number): boolean {
-  return typeof part !== "number" && part.values.some(isObject);
+/** Returns the function that reads the members of an object which has no copy. */
+function readerOf(members: readonly ReadMember[], keysOf: SpanningCall["keysOf"]): (object: object) => Outcomes {
+  const given = members.map(({ operands }) => operands?.flatMap(keysOf));
+  const read = (object: object, name: string, operands: readonly unknown[] | undefined): Outcome => {
+    let isCall = false;
+    try {
+      const value: unknown = Reflect.get(object, name);
+      if (operands === undefined || typeof value !== "function") return [isCall, false, value];
+      isCall = true;
+      return [isCall, false, Reflect.apply(value, object, operands)];
+    } catch (error) {
+      return [isCall, true, error];
+    }
+  };
+  return (object) => new Map(members.map(({ name }, index) => [name, read(object, name, given[index])]));
+}
+
+/** The proof has found no way for a round to throw, so some value has another type than its declared one. */
+function endedHalfway(cause: unknown): Error {
+  const reason = Error.isError(cause) ? cause.message : String(cause);
+  return new OutcomeUnknown(
+    `A loop over the entries of all threads has failed at one entry, and only that thread has stopped there: ${reason}. ` +
+      "Check the types of the values that the service receives, or put the body of the loop in a try.",
+    { cause },
+  );
 }
 
 /** Reduces the runs of one thread to what the result needs. */

@@ -37,6 +37,8 @@ const START: RoundPosition = [0, -Infinity, 0];
 export class SweepRuns {
   /** The index of the element that a split loop has reached. */
   rank = 0;
+  /** The latest sweep has reached its first loop. */
+  hasBegun = false;
   readonly #fields: ReadonlyMap<string, OwnedField>;
 
   constructor(fields: ReadonlyMap<string, OwnedField>) {
@@ -46,10 +48,13 @@ export class SweepRuns {
   run({ isOrdered, split, result }: SweepRoute, call: SweepCall): readonly SweepRun[] {
     const mark = isOrdered === true ? call.mark : () => undefined;
     mark(START);
+    this.hasBegun = false;
     try {
       if (split !== undefined)
         return this.#split(followPath(call.values, split.list), result === "list", { ...call, mark });
-      return isOrdered === true ? this.#replay(call) : [{ position: START, result: call.method() }];
+      if (isOrdered === true) return this.#replay(call);
+      for (const field of this.#fields.values()) field.select = this.#selectAll;
+      return [{ position: START, result: call.method() }];
     } finally {
       this.rank = 0;
       for (const field of this.#fields.values()) field.select = undefined;
@@ -57,39 +62,48 @@ export class SweepRuns {
     }
   }
 
-  /** Lets a list iterate only over this thread's elements. The method may store it, so that ends with the call. */
-  #split(list: unknown, isReplayed: boolean, { method, ownsElement, mark }: SweepCall): readonly SweepRun[] {
+  readonly #selectAll: OwnedField["select"] = (operation) => {
+    this.hasBegun = true;
+    return operation === "clear" ? [] : undefined;
+  };
+
+  /** Lets the first loop over a list see only this thread's elements. Any other code finds the whole list. */
+  #split(list: unknown, isReplayed: boolean, call: SweepCall): readonly SweepRun[] {
     if (!Array.isArray(list) && Symbol.iterator in Object(list))
       throw new TypeError(`The list of keys must be an array, and has the type ${typeof list}.`);
-    if (!Array.isArray(list)) return [{ position: START, result: method() }];
-    const all = [...list.keys()].filter((index) => ownsElement(list[index]));
-    let selected = isReplayed ? [] : all;
+    if (!Array.isArray(list)) return [{ position: START, result: call.method() }];
+    const all = [...list.keys()].filter((index) => call.ownsElement(list[index]));
+    let selected: readonly number[] = [];
     const reach = (index: number): unknown => {
       this.rank = index;
-      mark([0, 0, index]);
+      call.mark([0, 0, index]);
       return list[index];
     };
-    const own = (): IteratorObject<unknown> => selected.values().map(reach);
+    const own = (): IteratorObject<unknown> => {
+      this.hasBegun = true;
+      Object.setPrototypeOf(list, Array.prototype);
+      return selected.values().map(reach);
+    };
     type Visit = (element: unknown) => unknown;
-    const methods = {
+    // An array's own `Symbol.iterator` would make V8 give up its fast loops over all arrays of this thread.
+    const prototype = {
+      __proto__: Array.prototype,
       [Symbol.iterator]: own,
       forEach: (visit: Visit) => own().forEach(visit),
       map: (visit: Visit) => own().map(visit).toArray(),
       filter: (visit: Visit) => own().filter(visit).toArray(),
     };
-    const names = Reflect.ownKeys(methods);
-    for (const name of names)
-      Object.defineProperty(list, name, { value: Reflect.get(methods, name), configurable: true });
-    try {
-      const runs = [{ position: START, result: method() }];
-      for (const index of isReplayed ? all : []) {
-        selected = [index];
-        runs.push({ position: [0, 0, index], result: method() });
+    const runWith = (indexes: readonly number[], position: RoundPosition): SweepRun => {
+      selected = indexes;
+      Object.setPrototypeOf(list, prototype);
+      try {
+        return { position, result: call.method() };
+      } finally {
+        Object.setPrototypeOf(list, Array.prototype);
       }
-      return runs;
-    } finally {
-      for (const name of names) Reflect.deleteProperty(list, name);
-    }
+    };
+    if (!isReplayed) return [runWith(all, START)];
+    return [runWith([], START), ...all.map((index) => runWith([index], [0, 0, index]))];
   }
 
   #replay({ method, mark }: SweepCall): readonly SweepRun[] {
@@ -99,6 +113,7 @@ export class SweepRuns {
     let reached: OwnedField | undefined;
     for (const field of this.#fields.values())
       field.select = (operation) => {
+        this.hasBegun = true;
         if (count++ !== step) return operation === "list" ? [] : undefined;
         reached = operation === "list" ? field : undefined;
         return selected;

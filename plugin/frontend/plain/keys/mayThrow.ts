@@ -1,11 +1,12 @@
 /**
  * Finds an operation at which a round of a sweep may throw. One instance would stop there, while the other threads would
- * go on with their entries. Types are trusted, except where the source overrides them.
+ * go on with their entries. Types are trusted, except where the source overrides them. If a value of another type makes a
+ * round throw anyway, the call rejects with an error that says so.
  */
 import { ts } from "ts-morph";
 import { isAccess } from "../../desugar/nodes.ts";
 import { isWrapper, unwrapped } from "../../syntax/references.ts";
-import { nodesIn } from "../../syntax/walk.ts";
+import { childrenOf, nodesIn } from "../../syntax/walk.ts";
 import { isCallableType, membersOf } from "../../types/typeKinds.ts";
 import type { ServiceFacts } from "../facts.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
@@ -18,9 +19,9 @@ const TOTAL =
 /** The classes of the library whose methods do so too, except for those in the next list. */
 const TOTAL_CLASSES =
   /^(?:(?:Readonly)?(?:Array|Map|Set)|String|Number|Boolean|Date|RegExp|Iterator\w*|Timeout|Object)$/;
-const PARTIAL_METHODS = /^(?:repeat|with|toISOString|toLocale\w+)$/;
-/** These throw only for some values of their first argument. */
-const CHECKING_METHODS = /^(?:toFixed|toPrecision|toExponential|toString|normalize|take|drop)$/;
+const PARTIAL_METHODS = /^(?:repeat|with|toISOString)$/;
+/** These check their arguments, so with constant ones they throw in every round or in none. */
+const CHECKING_METHODS = /^(?:toFixed|toPrecision|toExponential|toString|toLocale\w+|normalize|take|drop)$/;
 
 /** @param isPresent Tests for an expression that is known to find its entry. */
 export function findThrow(
@@ -65,10 +66,15 @@ function isTotalCall(call: ts.CallExpression | ts.NewExpression, facts: ServiceF
   if (declaration?.getSourceFile().isDeclarationFile !== true) return !isAny(callee, checker);
   const owner = ts.getNameOfDeclaration(declaration.parent as ts.Declaration)?.getText() ?? "";
   const name = (isAccess(callee) && accessedName(callee)) || "";
-  const isChecked = CHECKING_METHODS.test(name) && first !== undefined && !ts.isLiteralExpression(first);
+  const isChecked = CHECKING_METHODS.test(name) && call.arguments?.every(isConstant) === false;
   const lacksStart = name.startsWith("reduce") && second === undefined;
   const isPartial = PARTIAL_METHODS.test(name) || isChecked || lacksStart;
   return TOTAL_CLASSES.test(owner) && !isPartial;
+}
+
+function isConstant(node: ts.Node): boolean {
+  if (!ts.isObjectLiteralExpression(node)) return ts.isLiteralExpression(node);
+  return node.properties.every((property) => ts.isPropertyAssignment(property) && isConstant(property.initializer));
 }
 
 /** `JSON.stringify` refuses a bigint and a cycle. */
@@ -110,15 +116,21 @@ function mayBeMissing(
 ): boolean {
   const { checker } = facts.service.open;
   const node = unwrapped(written);
-  if (isPresent(node) || isTested(node, use)) return false;
+  if (isPresent(node) || isTested(node, use, checker)) return false;
   const isNullable = membersOf(checker.getTypeAtLocation(node)).some(
     ({ flags }) => flags & (ts.TypeFlags.Undefined | ts.TypeFlags.Null),
   );
   const isAsserted = isWrapper(written) && isNullable && !ts.isOptionalChain(written);
   if (isAsserted || isAny(node, checker)) return true;
   // Without `noUncheckedIndexedAccess`, the type of an element does not say that it may be absent.
-  if (ts.isElementAccessExpression(node)) return isUnchecked(node, checker) && !isTested(node.expression, use);
+  if (ts.isElementAccessExpression(node)) return isUnchecked(node, checker) && !isTested(node.expression, use, checker);
   const variable = ts.isIdentifier(node) ? facts.pointsTo.variables.meaningOf(node) : undefined;
+  if (typeof variable === "object" && ts.isBindingElement(variable) && ts.isArrayBindingPattern(variable.parent)) {
+    const { parent } = variable.parent;
+    const isLongEnough = parent.initializer !== undefined && isTested(parent.initializer, use, checker);
+    const isCertain = (variable.initializer ?? variable.dotDotDotToken) !== undefined || isLongEnough;
+    return !isCertain && !checker.isTupleType(checker.getTypeAtLocation(variable.parent));
+  }
   const initial = typeof variable === "object" && ts.isVariableDeclaration(variable) ? variable.initializer : undefined;
   return initial !== undefined && depth < 4 && mayBeMissing(initial, use, facts, isPresent, depth + 1);
 }
@@ -132,10 +144,9 @@ function isUnchecked({ expression, argumentExpression }: ts.ElementAccessExpress
 }
 
 /** Tests whether an earlier condition of the same function looks at a value, at its `length`, or for a key in it. */
-function isTested(value: ts.Node, use: ts.Node): boolean {
+function isTested(value: ts.Node, use: ts.Node, checker: ts.TypeChecker): boolean {
   const code = ts.findAncestor(use, ts.isFunctionLike) ?? use;
   const source = ts.isCallExpression(value) && isAccess(value.expression) ? value.expression.expression : value;
-  const text = source.getText();
   const isTest = (node: ts.Node): boolean => {
     const { parent } = node;
     if (isAccess(parent)) return /^(?:length|size|has)$/.test(accessedName(parent) ?? "") && !encloses(node, use);
@@ -144,6 +155,15 @@ function isTested(value: ts.Node, use: ts.Node): boolean {
     if (ts.isConditionalExpression(parent)) return parent.condition === node;
     return ts.isPrefixUnaryExpression(parent) || ts.isTypeOfExpression(parent);
   };
-  const isSame = (node: ts.Node): boolean => node.kind === source.kind && node.getText() === text;
-  return nodesIn(code).some((node) => node.end <= use.pos && isSame(node) && isTest(node));
+  return nodesIn(code).some((node) => node.end <= use.pos && isTest(node) && areAlike(node, source, checker));
+}
+
+function areAlike(first: ts.Node, second: ts.Node, checker: ts.TypeChecker): boolean {
+  if (first.kind !== second.kind) return false;
+  if (ts.isMemberName(first)) return checker.getSymbolAtLocation(first) === checker.getSymbolAtLocation(second);
+  if (ts.isLiteralExpression(first)) return first.text === (second as ts.LiteralExpression).text;
+  const [parts, others] = [childrenOf(first), childrenOf(second)];
+  return (
+    parts.length === others.length && parts.every((part, index) => areAlike(part, others[index] as ts.Node, checker))
+  );
 }

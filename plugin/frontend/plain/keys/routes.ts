@@ -1,6 +1,6 @@
 /** Decides on which threads each method runs, and checks that the constructor and its timers may run on all. */
 import { ts } from "ts-morph";
-import { nodesOfKind } from "../../../../decorators/keyCode.ts";
+import { nodesOfKind, type KeyCode } from "../../../../decorators/keyCode.ts";
 import type { KeyTerm } from "../../../../decorators/keyTerm.ts";
 import type { Gathered, PlainRoute, PlainService } from "../../../../decorators/plainService.ts";
 import type { DiagnosticDetails } from "../../../diagnostics/createDiagnostic.ts";
@@ -10,15 +10,14 @@ import type { ModuleExport } from "../../../model/plainVerdict.ts";
 import { isAccess, isErased, isStatic } from "../../desugar/nodes.ts";
 import { optionOf } from "../../syntax/riven/decoratorOf.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import { memberType } from "../../types/ownClasses.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import type { ServiceFacts, ServiceParameters } from "../facts.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
-import { ARGUMENT, reachableFrom } from "../pointsTo/heap.ts";
+import { reachableFrom } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
-import { hasCopyableEntries } from "./copyableEntries.ts";
+import { EntryCopies } from "./copyableEntries.ts";
 import type { StateHolder } from "./holders.ts";
 import { KeyOwners, type KeyUse } from "./ownership.ts";
 import { Spanning } from "./spanning.ts";
@@ -41,6 +40,8 @@ export class MethodRoutes {
   readonly #terms: TermSearch;
   readonly #owners: KeyOwners;
   readonly #spanning: Spanning;
+  /** For a method that only reads, the use of an entry that no copy can answer. */
+  readonly #obstacles = new Map<ts.Node, ts.Node>();
 
   constructor(
     private readonly facts: ServiceFacts,
@@ -134,22 +135,29 @@ export class MethodRoutes {
     );
   }
 
-  /** Reports a sweep whose only fault is that it may throw. */
+  #createSweep(): Sweep {
+    return new Sweep(this.#terms, this.#spanning, this.#owners);
+  }
+
+  /** Reports a sweep whose only fault is that it may throw, or that it would take quadratic time. */
   #sweepRoute(code: FunctionCode, scope: Scope, isTimer = false): PlainRoute | undefined {
-    const sweep = new Sweep(this.#terms, this.#spanning, this.#owners);
-    const route = sweep.routeOf(code, scope, isTimer);
-    if (sweep.thrower === undefined) return route;
-    this.refusals.report(
-      sweep.thrower,
-      "RVN302",
-      "a loop over the entries of all threads may throw halfway",
-      sweep.thrower,
-      {
+    const sweep = this.#createSweep();
+    const route = isTimer ? sweep.routeOfTimer(code, scope) : sweep.routeOf(code, scope);
+    if (route === undefined) return undefined;
+    const { thrower, repeated } = sweep;
+    if (repeated !== undefined)
+      this.refusals.report(repeated, "RVN302", "this list would be searched once for each entry", repeated, {
+        label: "to keep the order of the loop's output, a thread runs this code for each entry",
+        help: "let the caller prepare the argument, as by passing a Set in place of an array.",
+      });
+    const mayChooseError = thrower !== undefined && this.#throws(code);
+    if (!isTimer && this.#isReading(code) && !mayChooseError) return { ...route, isReading: true };
+    if (thrower !== undefined)
+      this.refusals.report(thrower, "RVN302", "a loop over the entries of all threads may throw halfway", thrower, {
         label: "if this throws, the other threads still go on with their entries",
         help: "put the body of the loop in a `try`, whose `catch` skips or removes the entry. Or do this step when the entry is stored, and keep its result.",
-      },
-    );
-    return { kind: "each" };
+      });
+    return route;
   }
 
   #clockHelp(code: FunctionCode): string {
@@ -212,7 +220,7 @@ export class MethodRoutes {
           help:
             kind === "leak"
               ? `use \`${field}\` by key, or loop over it.`
-              : "change its entries one call at a time, or use `clear()`.",
+              : "empty it with `clear()`, or with a loop that deletes each key.",
         },
       );
   }
@@ -249,13 +257,34 @@ export class MethodRoutes {
           },
         );
       const isOptional = this.#owners.drawsWithoutArgument(uses.filter(isKeyUse));
-      return { kind: "key", ...main.key, ...(isOptional && { isOptional }) };
+      return { kind: "key", ...main.key, key: this.#guarded(method, main.key.key), ...(isOptional && { isOptional }) };
     }
     const route = this.#spanningRoute(method, uses);
     if (route !== undefined) return route;
+    for (const use of method.uses) if (use.kind === "replace") this.#checkEscape(use);
     const first = main?.use ?? uses.find((use) => owned.has(use));
     for (const use of strays) this.#reportStray(method, use, first);
     return { kind: "any" };
+  }
+
+  /**
+   * Keeps the caller from computing a key for arguments that the method turns away first, such as too long a text. Such a
+   * call uses no entry, so any thread will do.
+   */
+  #guarded({ code, scope }: Walked, key: KeyTerm): KeyTerm {
+    const isCostly = (part: KeyCode): boolean => nodesOfKind(part, "call", "call?", "new").length > 0;
+    if (!("code" in key) || !isCostly(key.code) || !ts.isBlock(code.body)) return key;
+    const guards: KeyCode[] = [];
+    for (const statement of code.body.statements) {
+      if (this.#terms.search.usesIn(statement, scope).length > 0) break;
+      if (this.facts.effectsOf(statement).some(({ kind }) => kind === "send" || kind === "sink")) break;
+      if (!ts.isIfStatement(statement) || !leavesFunction(statement.thenStatement)) continue;
+      for (const condition of alternativesOf(statement.expression)) {
+        const guard = this.#terms.operandOf(condition, scope);
+        if (guard && !isCostly(guard) && sourceOfTerm({ code: guard, source: "" }) === "caller") guards.push(guard);
+      }
+    }
+    return { ...key, code: guards.reduceRight((rest, guard) => ["if", guard, ["literal", ""], rest], key.code) };
   }
 
   #agreesWithBy(method: string, term: KeyTerm): boolean {
@@ -276,6 +305,11 @@ export class MethodRoutes {
     );
   }
 
+  /** Only a copy of all entries shows which of them would throw first. */
+  #throws(code: FunctionCode): boolean {
+    return this.facts.effectsOf(code).some(({ kind }) => kind === "throw");
+  }
+
   #isSynchronous(code: FunctionCode): boolean {
     return code.asteriskToken === undefined && !this.facts.effectsOf(code).some(({ kind }) => kind === "defer");
   }
@@ -287,22 +321,12 @@ export class MethodRoutes {
     return !changes && this.#isSynchronous(code);
   }
 
-  #spanningRoute({ name, code, scope }: Walked, uses: readonly FieldUse[]): PlainRoute | undefined {
-    const { checker } = this.facts.service.open;
+  #spanningRoute({ code, scope }: Walked, uses: readonly FieldUse[]): PlainRoute | undefined {
     const isAsync = (ts.getCombinedModifierFlags(code) & ts.ModifierFlags.Async) !== 0;
     const effects = this.facts.effectsOf(code);
-    const throws = effects.some(({ kind }) => kind === "throw");
-    const sweep = (): PlainRoute | undefined => (this.#isSynchronous(code) ? this.#sweepRoute(code, scope) : undefined);
-    if (!this.#isReading(code)) return sweep();
-    const result = memberType(this.facts.service.node, name, checker)?.getCallSignatures()[0]?.getReturnType();
-    // The method runs once for each entry, and so not at all if there is none.
-    const changesArgument = effects.some(
-      ({ kind, objects }) => kind === "write" && [...objects].some(({ name }) => name === ARGUMENT),
-    );
-    const isRepeatable = !isAsync && !throws && !changesArgument;
-    const field =
-      isRepeatable && result && checker.isArrayType(result) ? this.#spanning.concatenatedField(code, scope) : undefined;
-    if (field !== undefined) return { kind: "concatenate", field };
+    if (!this.#isReading(code)) return this.#isSynchronous(code) ? this.#sweepRoute(code, scope) : undefined;
+    const listing = isAsync || this.#throws(code) ? undefined : this.#createSweep().routeOfListing(code, scope);
+    if (listing !== undefined) return listing;
     const order: readonly Gathered[] = ["size", "keys", "entries"];
     const fields: { [field: string]: Gathered } = {};
     for (const use of uses) {
@@ -313,13 +337,12 @@ export class MethodRoutes {
     }
     // A package might change the copies.
     const isForeign = effects.some(({ kind }) => kind === "foreign") && this.facts.service.options.has("isolated");
-    const isCopyable = Object.entries(fields).every(
-      ([name, needed]) =>
-        needed !== "entries" || (!isForeign && hasCopyableEntries(this.facts, this.signatures, name, code)),
-    );
-    if (isCopyable && this.#sharedComparison(code, Object.keys(fields)) === undefined)
-      return { kind: "gather", fields, ...this.#namedKeys(uses) };
-    return sweep();
+    const copied = Object.keys(fields).filter((name) => fields[name] === "entries");
+    const copy = new EntryCopies(this.#terms, this.signatures, scope).describe(copied);
+    if ("obstacle" in copy) this.#obstacles.set(code, copy.obstacle);
+    else if (!(isForeign && copied.length > 0) && this.#sharedComparison(code, Object.keys(fields)) === undefined)
+      return { kind: "gather", fields, ...this.#namedKeys(uses), ...copy };
+    return this.#sweepRoute(code, scope);
   }
 
   /** Lists the keys of each field of which a method reads only entries that its arguments name. */
@@ -396,6 +419,7 @@ export class MethodRoutes {
           help: "compare a property that identifies the object, such as its name.",
         },
       );
+    const obstacle = this.#obstacles.get(code);
     if (isReading)
       return this.refusals.report(
         field,
@@ -404,7 +428,8 @@ export class MethodRoutes {
         use.node,
         {
           label: "these entries lie on all threads",
-          help: `return an array with the data of each entry, as in \`[...this.${field}.values()].map((entry) => …)\`, and combine that in the application. Or export the classes of the entries, if they hold only data and no \`#\` field.${this.#clockHelp(code)}`,
+          related: obstacle === undefined ? [] : [{ message: "this needs the original", span: spanOf(obstacle, root) }],
+          help: `use only the properties, getters and methods of each entry, and pass those only the arguments of \`${method}\`. Or export the class of the entries, if it has no \`#\` field. Or end the method with the list, as in \`return [...this.${field}.values()].map((entry) => …)\`, and combine that in the application.`,
         },
       );
     if (use.kind !== "key")
@@ -427,16 +452,27 @@ export class MethodRoutes {
         this.#explainKey(use),
       );
     const isSame = first.field === field;
+    const isProperty = isAccess(use.key) && this.#owners.valuesOf(use).some(({ kind }) => kind === "unknown");
     this.refusals.report(field, "RVN303", `\`${method}\` uses \`${field}\` by a second key`, use.key, {
       label: "this key may belong to another thread",
       related: [
         { message: `the call runs on the thread of this key of \`${first.field}\``, span: spanOf(first.node, root) },
       ],
       help: isSame
-        ? `make one call for each key, or name \`${method}\` in \`borrows\`.`
+        ? `${isProperty ? "if both are the same key, write it last into the object, as in `{ ...current, ...patch, id }`, so that nothing overwrites it. Otherwise " : ""}make one call for each key, or name \`${method}\` in \`borrows\`.`
         : `if the entries of \`${field}\` belong to the first key, begin their keys with it and a separator. Otherwise move \`${field}\` out of the class, into an object that a module exports. Change it here through \`sink(object)\`, whose calls run in the application, and read it there; a method without \`@Ask\` may delegate to it. Or emit an event, on which the application updates it or calls a second service.`,
     });
   }
+}
+
+function leavesFunction(statement: ts.Statement): boolean {
+  const last = ts.isBlock(statement) ? statement.statements.at(-1) : statement;
+  return last !== undefined && (ts.isReturnStatement(last) || ts.isThrowStatement(last));
+}
+
+function alternativesOf(condition: ts.Expression): readonly ts.Expression[] {
+  const isEither = ts.isBinaryExpression(condition) && condition.operatorToken.kind === ts.SyntaxKind.BarBarToken;
+  return isEither ? [...alternativesOf(condition.left), ...alternativesOf(condition.right)] : [condition];
 }
 
 function isKeyUse(use: StateUse): use is KeyUse {

@@ -6,14 +6,12 @@ import { nodesIn } from "../../syntax/walk.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
 import { reachableFrom, type AbstractObject, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import { initializerOf, isCode, type FunctionCode } from "../serviceClass.ts";
+import { isCode } from "../serviceClass.ts";
 import { isOnlyCompared } from "./clockReadings.ts";
 import type { FieldSegments } from "./segments.ts";
 import { areEqual } from "./symbolicValues.ts";
 import type { FieldIteration, TermSearch } from "./terms.ts";
 import { encloses, isDropped, takesAtMost, type Scope } from "./uses.ts";
-
-const statementsOf = ({ body }: FunctionCode): readonly ts.Node[] => (ts.isBlock(body) ? body.statements : [body]);
 
 export class Spanning {
   constructor(
@@ -52,11 +50,6 @@ export class Spanning {
       search.usesIn(node, scope).every(({ kind }) => kind === "alias") &&
       facts.effectsOf(node).every(isHarmless)
     );
-  }
-
-  /** Tests for code that may run once for each entry of a list, all of which must see the same moment. */
-  #isRepeatable(node: ts.Node, scope: Scope): boolean {
-    return this.isInert(node, scope) && !this.terms.search.facts.effectsOf(node).some(({ kind }) => kind === "clock");
   }
 
   changesState({ kind, objects }: SideEffect): boolean {
@@ -130,55 +123,6 @@ export class Spanning {
         if (isAssigned(name) || ![...reachableFrom(facts.valuesOf(name))].every(isFixed)) return false;
       }
     return true;
-  }
-
-  /** Returns the field to whose entries the elements of a method's result belong. The method must change nothing. */
-  concatenatedField(code: FunctionCode, scope: Scope, depth = 0): string | undefined {
-    const { terms } = this;
-    const statements = statementsOf(code);
-    const last = statements.at(-1);
-    const returned = last && ts.isReturnStatement(last) ? last.expression : undefined;
-    const result = ts.isBlock(code.body) ? returned : code.body;
-    if (
-      result === undefined ||
-      depth > 8 ||
-      !code.parameters.every((parameter) => this.#isRepeatable(parameter, scope))
-    )
-      return undefined;
-    const output = terms.search.declarationOf(unwrapped(result));
-    const loop = statements.at(-2);
-    const value = output && initializerOf(output);
-    const isEmpty = value !== undefined && ts.isArrayLiteralExpression(value) && value.elements.length === 0;
-    if (isEmpty && loop) {
-      const before = statements.slice(0, -2);
-      const isFilled = before.some((statement) =>
-        nodesIn(statement).some((node) => node.parent !== output && terms.search.declarationOf(node) === output),
-      );
-      const iteration = this.iterationBy(ts.isExpressionStatement(loop) ? loop.expression : loop, scope);
-      const { checker } = terms.search.facts.service.open;
-      const isAppended = nodesIn(loop).every(
-        (node) => terms.search.declarationOf(node) !== output || isAppending(node, checker),
-      );
-      const isOnlyFilledByLoop = !isFilled && isAppended;
-      const isSimple =
-        isOnlyFilledByLoop &&
-        encloses(code, value) &&
-        before.every((statement) => this.#isRepeatable(statement, scope));
-      return isSimple && iteration && this.areIndependent(loop, iteration, scope, new Set([output as ts.Node]))
-        ? iteration.field
-        : undefined;
-    }
-    if (!statements.slice(0, -1).every((statement) => this.#isRepeatable(statement, scope))) return undefined;
-    const node = unwrapped(result);
-    const [helper, inner] = ts.isCallExpression(node)
-      ? [terms.search.calleeOf(node, scope), scope.entered.get(node)]
-      : [];
-    if (helper && inner && ts.isCallExpression(node))
-      return node.arguments.every((argument) => this.#isRepeatable(argument, scope))
-        ? this.concatenatedField(helper, inner, depth + 1)
-        : undefined;
-    const iteration = this.pipelineOf(node, scope);
-    return iteration && this.areIndependent(node, iteration, scope) ? iteration.field : undefined;
   }
 
   /** Recognises a chain of steps that map each element to some elements, without knowing its position. */

@@ -10,12 +10,13 @@
  * A variable that a loop fills holds only one thread's *share*, so it may be used in no other way.
  */
 import { ts } from "ts-morph";
-import type { SweepRoute } from "../../../../decorators/plainService.ts";
+import type { PlainRoute, SweepRoute } from "../../../../decorators/plainService.ts";
 import { isAccess, isUnused, isUpdate } from "../../desugar/nodes.ts";
-import { unwrapped } from "../../syntax/references.ts";
+import { callOf, unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
+import type { ServiceFacts } from "../facts.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
-import { ARGUMENT, type SideEffect } from "../pointsTo/heap.ts";
+import { isReceived, type SideEffect } from "../pointsTo/heap.ts";
 import { initializerOf, type FunctionCode } from "../serviceClass.ts";
 import { findThrow } from "./mayThrow.ts";
 import type { KeyOwners, KeyUse } from "./ownership.ts";
@@ -39,6 +40,11 @@ const DEEPEST_HELPER = 8;
 export class Sweep {
   /** An operation that may throw in one round, if nothing else is wrong. */
   thrower: ts.Node | undefined;
+  /** Code that goes through an argument, and would do so once for each entry, if nothing else is wrong. */
+  repeated: ts.Node | undefined;
+  /** The fields of the loops, once for each. */
+  readonly #looped: string[] = [];
+  #readsClock = false;
   readonly #counters = new Set<ts.Node>();
   readonly #lists = new Map<ts.Node, Filling | undefined>();
   readonly #results = new Set<Result>();
@@ -56,11 +62,25 @@ export class Sweep {
     private readonly owners: KeyOwners,
   ) {}
 
-  /** @param isTimer No one takes the result of a timer, and each thread has its own moment. */
-  routeOf(code: FunctionCode, scope: Scope, isTimer = false): SweepRoute | undefined {
-    const route = this.#isSweep(code, scope, !isTimer, 0) ? this.#describe(isTimer) : undefined;
-    if (route === undefined) this.thrower = undefined;
-    return this.thrower === undefined ? route : undefined;
+  routeOf(code: FunctionCode, scope: Scope): SweepRoute | undefined {
+    return this.#routeOf(code, scope, false);
+  }
+
+  /** No one takes the result of a timer, and each thread has its own moment. */
+  routeOfTimer(code: FunctionCode, scope: Scope): SweepRoute | undefined {
+    return this.#routeOf(code, scope, true);
+  }
+
+  /** Recognises a method that changes nothing, and lists something of each entry of one field at one moment. */
+  routeOfListing(code: FunctionCode, scope: Scope): PlainRoute | undefined {
+    const route = this.#routeOf(code, scope, false);
+    const [field] = this.#looped;
+    const isListing = route?.result === "list" && this.#steps === 1 && !this.#readsClock && this.repeated === undefined;
+    return isListing && field !== undefined ? { kind: "concatenate", field } : undefined;
+  }
+
+  #routeOf(code: FunctionCode, scope: Scope, isTimer: boolean): SweepRoute | undefined {
+    return this.#isSweep(code, scope, !isTimer, 0) ? this.#describe(isTimer) : undefined;
   }
 
   #describe(isTimer: boolean): SweepRoute | undefined {
@@ -75,6 +95,7 @@ export class Sweep {
     const isReplayed = split === undefined ? isOrdered : result === "list";
     const sendsTwice = new Set(this.#sending).size < this.#sending.length;
     if (isReplayed && (this.#needsOneRun || sendsTwice)) return undefined;
+    if (!isReplayed) this.repeated = undefined;
     if (split !== undefined && (this.#steps > 0 || isTimer)) return undefined;
     const combined = result ?? (results.some((kind) => kind !== "none") ? "same" : undefined);
     return {
@@ -228,14 +249,16 @@ export class Sweep {
   /** Tests for code that has no effect, and the same result on all threads. */
   #isUniform(node: ts.Node, scope: Scope): boolean {
     const { facts } = this.terms.search;
-    const isUniform = this.#sharesIn(node).length === 0 && this.spanning.isInert(node, scope);
+    if (this.#sharesIn(node).length > 0 || !this.spanning.isInert(node, scope)) return false;
+    const effects = facts.effectsOf(node);
     // A second run would find the changed argument.
     const changesArgument = ({ kind, objects }: SideEffect): boolean =>
-      kind === "write" && [...objects].some(({ name }) => name === ARGUMENT);
-    if (isUniform) this.#needsOneRun ||= facts.effectsOf(node).some(changesArgument);
-    // The later loops would have to stop, and the earlier ones to end first.
-    if (isUniform && this.#steps > 0) this.#needsOneRun ||= findThrow(node, facts, () => false) !== undefined;
-    return isUniform;
+      kind === "write" && [...objects].some(isReceived);
+    this.#needsOneRun ||= effects.some(changesArgument);
+    this.#readsClock ||= effects.some(({ kind }) => kind === "clock");
+    this.repeated ??= findPassOverArgument(node, facts);
+    if (this.#steps > 0) this.thrower ??= findThrow(node, facts, () => false);
+    return true;
   }
 
   /** @param source The expression that yields the list of a loop, if that is not the field itself. */
@@ -247,6 +270,7 @@ export class Sweep {
     // An earlier loop may have removed the entry, and the entries that one call inserts would have no order.
     const stores = this.terms.search.usesIn(loop, scope).some((use) => use.kind === "key" && use.stored !== undefined);
     if (stores && source !== undefined && ts.isIdentifier(unwrapped(source))) return false;
+    this.#looped.push(iteration.field);
     const own = [{ kind: "visited", loop: iteration.loop }] as const;
     const finds = (use: KeyUse): boolean => use.field === iteration.field && areEqual(this.owners.valuesOf(use), own);
     this.#noteEffects(loop, scope, step, finds);
@@ -305,7 +329,7 @@ export class Sweep {
     return true;
   }
 
-  /** The runtime changes how the list iterates, so no other code of the call may iterate over it. */
+  /** The runtime changes the first iteration over the list, so no other code of the call may iterate over it. */
   #isOnlyLoopOver(parameter: ts.Node, source: ts.Expression, scope: Scope): boolean {
     const { facts } = this.terms.search;
     const { checker } = facts.service.open;
@@ -317,8 +341,6 @@ export class Sweep {
       checker.isTypeAssignableTo(type, checker.getTypeAtLocation(node));
     const isHarmless = (node: ts.Node): boolean => {
       const { parent } = node;
-      // A search in each of many runs would take quadratic time.
-      this.#needsOneRun ||= isAccess(parent) && accessedName(parent) !== "length";
       if (isAccess(parent)) return /^(?:length|every|some|includes)$/.test(accessedName(parent) ?? "");
       // A helper's parameter is examined at its own mentions.
       return ts.isParameter(parent) || (ts.isCallExpression(parent) && scope.site === parent);
@@ -336,6 +358,29 @@ function sourceOfLoop(node: ts.Node, methods = /^forEach$/): ts.Expression | und
   if (ts.isForOfStatement(node)) return node.expression;
   const callee = ts.isCallExpression(node) && takesAtMost(node.arguments[0], 1) ? node.expression : undefined;
   return callee && isAccess(callee) && methods.test(accessedName(callee) ?? "") ? callee.expression : undefined;
+}
+
+/** Finds a loop over a list in the arguments, or a call that gets one, as in `new Set(ids)`. */
+function findPassOverArgument(root: ts.Node, facts: ServiceFacts): ts.Node | undefined {
+  const { checker } = facts.service.open;
+  const isWalked = (node: ts.Node): boolean => {
+    const { parent } = node;
+    if (isAccess(parent)) return callOf(parent) !== undefined;
+    if (ts.isCallOrNewExpression(parent)) return !facts.pointsTo.heap.callees.has(parent);
+    return ts.isSpreadElement(parent) || ts.isForOfStatement(parent);
+  };
+  // A function that is only declared here runs in the rounds.
+  const isRun = (node: ts.Node): boolean => node === root || !ts.isFunctionLike(node);
+  const called = nodesIn(root, isRun).flatMap((node) => [...(facts.pointsTo.heap.callees.get(node) ?? [])]);
+  return [
+    ...nodesIn(root, isRun),
+    ...called.flatMap((code) => facts.codeRunBy(code)).flatMap((code) => nodesIn(code)),
+  ].find(
+    (node) =>
+      isWalked(node) &&
+      facts.valuesOf(node).some(isReceived) &&
+      checker.isArrayLikeType(checker.getTypeAtLocation(node)),
+  );
 }
 
 function isZero(node: ts.Node): boolean {

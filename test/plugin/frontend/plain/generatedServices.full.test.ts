@@ -1,6 +1,5 @@
 /** Whatever the proof accepts must answer like one instance, and must have no conflict of keys that the interpreter finds. */
 import * as fc from "fast-check";
-import { ts } from "ts-morph";
 import type { PlainMethod, PlainService } from "../../../../decorators/plainService.ts";
 import { provePlain } from "../../../../plugin/frontend/plain/provePlain.ts";
 import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
@@ -18,12 +17,8 @@ const operands = fc.record({ a: id, b: id, n: fc.nat(2), m: fc.record({ id }), i
 const calls = fc.array(fc.tuple(fc.constantFrom(...METHODS), operands), { minLength: 60, maxLength: 60 });
 
 async function expectSameAnswers(source: string, proved: PlainService): Promise<void> {
-  const undecorated = source.replace(/^import .*/, "").replaceAll(/@\w+\(\)/g, "");
-  const { outputText } = ts.transpileModule(undecorated, {
-    compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS },
-  });
   for (const sequence of await fc.sample(calls, { numRuns: 3 })) {
-    const [plain, threads] = [new SimulatedThreads(outputText, proved, 1), new SimulatedThreads(outputText, proved, 2)];
+    const [plain, threads] = [new SimulatedThreads(source, proved, 1), new SimulatedThreads(source, proved, 2)];
     const [expected, answers]: [string[], string[]] = [[], []];
     for (const [method, values] of sequence) {
       expected.push(await plain.call(method, values));

@@ -306,8 +306,8 @@ export const SEVERAL_KEYS: Cases = {
     "return list.filter((id) => this.counts.has(id.trim()));",
   ),
   "the fields of instances whose class is not exported": ofRooms("id, (gather rooms entries)", "room.moves"),
-  "a method of such instances": ofRooms("RVN302", "room.score()"),
-  "a getter of such instances": ofRooms("RVN302", "room.half"),
+  "a method of such instances": ofRooms("id, (gather rooms entries)", "room.score()"),
+  "a getter of such instances": ofRooms("id, (gather rooms entries)", "room.half"),
   "the class of such instances": ofRooms("RVN302", "room instanceof Room"),
   "a key that an entry names": reading("(gather counts entries)", "return this.counts.get(this.counts.get(a) ?? b);"),
   "a key from two rounds": reading(
@@ -341,6 +341,20 @@ export const SWEEPS: Cases = {
   "a date that may be invalid": removing("RVN302", 'new Date(session.due).toISOString() < "2020"'),
   "an assertion of presence": removing("RVN302", "this.names.get(id)!.length > 3"),
   "an element that may be absent": removing("RVN302", "session.hits[0].at < now"),
+  "such an element in a pattern": sweeping(
+    "RVN302",
+    "for (const [id, { hits }] of this.sessions) { const [first] = hits; if (first.at < now) this.sessions.delete(id); }",
+  ),
+  "a format with constant options": removing("(each)", 'session.due.toLocaleString("en", { style: "percent" }) === ""'),
+  "a format whose locale an entry gives": removing("RVN302", 'session.due.toLocaleString(session.json) === ""'),
+  "a Set that each round would build again": sweeping(
+    "RVN302",
+    'const kept = new Set(ids); for (const id of this.names.keys()) if (!kept.has(id)) this.emit("gone", id);',
+  ),
+  "such a Set where the order does not show": sweeping(
+    "(each)",
+    "const kept = new Set(ids); for (const id of this.names.keys()) if (!kept.has(id)) this.names.delete(id);",
+  ),
   "a function that decodes": removing(
     "RVN302",
     "isOld(id)",

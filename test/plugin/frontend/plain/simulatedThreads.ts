@@ -1,4 +1,5 @@
-/** Runs a compiled service as the threads would, with the runtime's own checks and merges, but in this thread. */
+/** Runs a service as the threads would, with the runtime's own checks and merges, but in this thread. */
+import { ts } from "ts-morph";
 import type { PlainRoute, PlainService } from "../../../../decorators/plainService.ts";
 import { Packing } from "../../../../runtime/system/packing.ts";
 import { KeyInputs } from "../../../../runtime/threads/plain/keyInputs.ts";
@@ -27,10 +28,14 @@ export class SimulatedThreads {
 
   /** One thread is the plain class, without any of the runtime. */
   constructor(
-    javaScript: string,
+    source: string,
     private readonly service: PlainService,
     private readonly count: number,
   ) {
+    const undecorated = source.replace(/^import .*/, "").replaceAll(/@\w+\(\)/g, "");
+    const { outputText: javaScript } = ts.transpileModule(undecorated, {
+      compilerOptions: { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS },
+    });
     this.#inputs = new KeyInputs(service, this.#packing);
     this.#threads = Array.from({ length: count }, (_, partition) => this.#start(javaScript, partition));
   }

@@ -23,3 +23,8 @@ it("rejects a string in place of the list, whose characters belong to other thre
   expect(() => runShare("abc", method)).toThrow("must be an array");
   expect(method).not.toHaveBeenCalled();
 });
+
+it("shows the whole list to the code in the loop", () => {
+  const ids = ["a", "b"];
+  expect(runShare(ids, () => ids.map(() => [...ids]))).toEqual([[["a", "b"]]]);
+});

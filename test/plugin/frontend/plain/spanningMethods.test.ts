@@ -121,7 +121,7 @@ it("says so when a mistyped value stops only one thread's share of a sweep", asy
 });
 
 it("computes no key for an argument that a cheap guard turns away", () => {
-  const route = serviceOf(verdicts.get("guard.ts")).methods.hit?.route;
+  const route = serviceOf(verdicts.get("guard.ts")).methods["hit"]?.route;
   const keyOf = (path: string): unknown => route?.kind === "key" && ownerText(route, { values: { path } });
   expect(["short", "much too long", "a!"].map(keyOf)).toEqual(["SHORT", "", "A!"]);
 });

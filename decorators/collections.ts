@@ -8,6 +8,9 @@ export type CollectionName = "Map" | "Set";
 /** The methods that insert a missing entry, and return the entry. */
 export const UPSERTS = ["getOrInsert", "getOrInsertComputed"] as const;
 
+/** The methods whose first argument is a key. */
+export const KEYED_METHODS: readonly string[] = ["get", "has", "set", "add", "delete", ...UPSERTS];
+
 /** The methods that combine or compare two sets, and change neither. */
 export const SET_OPERATIONS: readonly string[] = [
   ...["union", "intersection", "difference", "symmetricDifference"],

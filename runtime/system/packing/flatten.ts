@@ -8,7 +8,7 @@ import { isError, partsOfError, type ErrorProperty, type ErrorRules } from "./er
 import { ARRAY, BUILT_IN, CONSTANT, CONSTRUCTED, END, ERROR, INSTANCE, LEAF, MAP } from "./items.ts";
 import { NOT_ENUMERABLE, OMITTED, PRIMITIVE, RECORD, SET, STAND_IN, WITHOUT_PROTOTYPE } from "./items.ts";
 import type { SharedExports } from "./sharedExports.ts";
-import type { Outcomes } from "./standIn.ts";
+import type { MemberOutcomes } from "./standIn.ts";
 
 /**
  * The treatment of what no thread can restore: a function, or an instance of an unknown class. An error may refer to a
@@ -25,7 +25,7 @@ export interface FlattenRules extends ErrorRules {
   /** Is told of a property that only an inspection finds. */
   readonly onHidden: () => void;
   /** If present, what has no copy gets a stand-in, and so does a record with a function or a getter. */
-  readonly outcomesOf?: ((object: object) => Outcomes) | undefined;
+  readonly outcomesOf?: ((object: object) => MemberOutcomes) | undefined;
 }
 
 /** An object that has occurred. */

@@ -4,7 +4,7 @@ import { construct, createError } from "./errorParts.ts";
 import { ARRAY, BUILT_IN, CONSTANT, CONSTRUCTED, END, ERROR, INSTANCE, LEAF, MAP } from "./items.ts";
 import { NOT_ENUMERABLE, OMITTED, PRIMITIVE, RECORD, SET, STAND_IN, WITHOUT_PROTOTYPE } from "./items.ts";
 import type { ConstantPlace, SharedExports } from "./sharedExports.ts";
-import { createStandIn, outcomesOfStandIns, type Outcomes } from "./standIn.ts";
+import { createStandIn, outcomesOfStandIns, type MemberOutcomes } from "./standIn.ts";
 
 export function restore(items: readonly unknown[], exports: SharedExports): unknown {
   return new Restoration(items, exports).run();
@@ -76,7 +76,7 @@ class Restoration {
     if (code === MAP)
       for (let n = 0; n < size; n++) (object as Map<unknown, unknown>).set(this.#value(), this.#value());
     else if (code === SET) for (let n = 0; n < size; n++) (object as Set<unknown>).add(this.#value());
-    else if (code === STAND_IN) outcomesOfStandIns.set(object, this.#value() as Outcomes);
+    else if (code === STAND_IN) outcomesOfStandIns.set(object, this.#value() as MemberOutcomes);
     else if (code === ARRAY) {
       const array = object as unknown[];
       for (let n = 0; n < size; n++) array.push(this.#value());

@@ -2,11 +2,11 @@
  * Stands for an object that no thread can restore, such as an instance with `#` fields. Its own thread has read some of
  * its members, and the stand-in repeats their outcomes. Any other use throws, so it never gives a wrong answer.
  */
-export type Outcome = readonly [isCall: boolean, hasThrown: boolean, value: unknown];
+export type MemberOutcome = readonly [isCall: boolean, hasThrown: boolean, value: unknown];
 
-export type Outcomes = ReadonlyMap<PropertyKey, Outcome>;
+export type MemberOutcomes = ReadonlyMap<PropertyKey, MemberOutcome>;
 
-export const outcomesOfStandIns = new WeakMap<object, Outcomes>();
+export const outcomesOfStandIns = new WeakMap<object, MemberOutcomes>();
 
 function refuse(): never {
   throw new TypeError(

@@ -2,6 +2,8 @@
  * Intercepts the methods of a Map or a Set with a prototype directly below the built-in one, where `super.set` of a
  * subclass arrives too. The collection keeps its identity and its slots.
  */
+import { KEYED_METHODS } from "../../../decorators/collections.ts";
+
 export type Collection = Map<unknown, unknown> | Set<unknown>;
 
 export interface Interceptor {
@@ -17,7 +19,6 @@ export interface Interceptor {
 
 type Method = (this: Collection, first?: unknown, second?: unknown) => unknown;
 
-const KEYED_METHODS = ["get", "has", "set", "add", "delete", "getOrInsert", "getOrInsertComputed"];
 const LISTING_METHODS = ["keys", "values", "entries", "forEach", Symbol.iterator];
 
 /** A subclass may also have instances that are no fields. */

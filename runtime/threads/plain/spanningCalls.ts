@@ -10,7 +10,7 @@
 import type { KeyTerm } from "../../../decorators/keyTerm.ts";
 import type { PlainRoute, ReadMember, SweepRoute } from "../../../decorators/plainService.ts";
 import type { Packing, Wrapped } from "../../system/packing.ts";
-import type { Outcome, Outcomes } from "../../system/packing/standIn.ts";
+import type { MemberOutcome, MemberOutcomes } from "../../system/packing/standIn.ts";
 import { OutcomeUnknown } from "../../system/replies.ts";
 import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
@@ -181,9 +181,9 @@ export class SpanningCalls {
 }
 
 /** Returns the function that reads the members of an object which has no copy. */
-function readerOf(members: readonly ReadMember[], keysOf: SpanningCall["keysOf"]): (object: object) => Outcomes {
+function readerOf(members: readonly ReadMember[], keysOf: SpanningCall["keysOf"]): (object: object) => MemberOutcomes {
   const given = members.map(({ operands }) => operands?.flatMap(keysOf));
-  const read = (object: object, name: string, operands: readonly unknown[] | undefined): Outcome => {
+  const read = (object: object, name: string, operands: readonly unknown[] | undefined): MemberOutcome => {
     let isCall = false;
     try {
       const value: unknown = Reflect.get(object, name);

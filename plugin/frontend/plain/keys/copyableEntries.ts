@@ -142,7 +142,7 @@ export class EntryCopies {
   }
 
   #addMember(node: ts.Node, access: ts.Node): void {
-    const name = isAccess(access) ? accessedName(access) : nameOf(access as ts.PropertyName);
+    const name = isAccess(access) ? accessedName(access) : nameOf(access);
     const given = ts.isCallExpression(node) ? node.arguments : undefined;
     // Each thread computes the arguments, as the caller does a key.
     const operands = given?.flatMap((operand) => {
@@ -152,8 +152,8 @@ export class EntryCopies {
     });
     const member = { name: name ?? "", ...(operands && { operands }) };
     const differs = JSON.stringify(this.#members.get(member.name) ?? member) !== JSON.stringify(member);
-    if (name === undefined || name.startsWith("#") || differs || operands?.length !== given?.length)
-      this.#obstacle ??= node;
+    const isPublic = name !== undefined && !name.startsWith("#");
+    if (!isPublic || differs || operands?.length !== given?.length) this.#obstacle ??= node;
     else this.#members.set(name, member);
     for (const value of this.#facts.valuesOf(node)) this.#sent.add(value);
   }

@@ -75,7 +75,8 @@ export class Sweep {
   routeOfListing(code: FunctionCode, scope: Scope): PlainRoute | undefined {
     const route = this.#routeOf(code, scope, false);
     const [field] = this.#looped;
-    const isListing = route?.result === "list" && this.#steps === 1 && !this.#readsClock && this.repeated === undefined;
+    const isRepeatable = !this.#readsClock && this.repeated === undefined;
+    const isListing = route?.result === "list" && this.#steps === 1 && isRepeatable;
     return isListing && field !== undefined ? { kind: "concatenate", field } : undefined;
   }
 

@@ -1,5 +1,6 @@
 /** Names the values of keys, so that equal names are equal values within one call, with its continuations and timers. */
 import { ts } from "ts-morph";
+import { hasTrait } from "../../../../decorators/builtIns.ts";
 import { nodesOfKind, type KeyCode } from "../../../../decorators/keyCode.ts";
 import { codeOfTerm, type KeyTerm } from "../../../../decorators/keyTerm.ts";
 import { cached } from "../../../model/lookUp.ts";
@@ -41,8 +42,6 @@ const LISTINGS = new Map<string, FieldIteration["yields"]>([
   ["entries", "pair"],
 ]);
 const RANDOM_BYTES = "crypto:.randomBytes";
-/** The callbacks of these get an element of the receiver, which is the second argument for those in the group. */
-const VISITING = /^(?:forEach|map|filter|flatMap|some|every|find\w*|(reduce\w*))$/;
 /** The number of expressions that may be examined for one service. */
 const MOST_STEPS = 200_000;
 
@@ -407,8 +406,8 @@ export class TermSearch implements TranslationContext {
       const isKey = index === 1 || this.search.facts.keyed.get(field)?.kind === "Set";
       return visitedBy(this.iterationOf(callee.expression, scope, isKey ? "key" : "entry"));
     }
-    const visiting = first === code ? VISITING.exec(name) : null;
-    if (visiting === null || index !== (visiting[1] === undefined ? 0 : 1)) return UNKNOWN;
+    const isVisiting = first === code && hasTrait(`Array.prototype.${name}`, "visits");
+    if (!isVisiting || index !== (name.startsWith("reduce") ? 1 : 0)) return UNKNOWN;
     // The callback of a Map gets its values, and a method of the project may pass anything.
     const type = this.search.facts.service.open.checker.getTypeAtLocation(callee.expression);
     const isList = this.search.facts.service.open.checker.isArrayLikeType(type.getNonNullableType());

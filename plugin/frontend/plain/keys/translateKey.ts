@@ -9,6 +9,7 @@
  */
 import { isBuiltin } from "node:module";
 import { ts } from "ts-morph";
+import { hasTrait, traitsOf } from "../../../../decorators/builtIns.ts";
 import type { KeyCode, LocalCode } from "../../../../decorators/keyCode.ts";
 import type { ModuleExport } from "../../../model/plainVerdict.ts";
 import { variableSymbol } from "../../desugar/modules.ts";
@@ -30,8 +31,6 @@ const Kind = ts.SyntaxKind;
 const UNDEFINED: KeyCode = ["literal"];
 const NOTHING: KeyCode = ["block"];
 const OPERATORS = /^(?:[-+*/%&|^]|\*\*|<<|>>>?|[<>]=?|[=!]==?|in|&&|\|\||\?\?)$/;
-/** These have another value on another thread, or at another time. */
-const AMBIENT = /^(?:process|globalThis|global|performance|console|navigator|worker_threads|os|perf_hooks)$/;
 /** The number of expressions in one key. Each call of a function repeats its body. */
 const MOST_NODES = 2000;
 
@@ -346,8 +345,13 @@ export class KeyTranslator {
   /** A package can get here only from inside `pure`, because any other use of it is an effect. */
   #library(node: ts.Identifier, meaning: string): KeyCode {
     const { checker } = this.context.search.facts.service.open;
-    if (AMBIENT.test(meaning.replace(/:.*/, ""))) throw new Untranslatable(node);
-    if (!meaning.includes(":")) return ["global", meaning];
+    // These have another value on another thread, or at another time.
+    const mayDiffer =
+      traitsOf(meaning).length === 0 || hasTrait(meaning, "opaque", "clock", "logs", "measures", "environment", "io");
+    if (!meaning.includes(":")) {
+      if (mayDiffer) throw new Untranslatable(node);
+      return ["global", meaning];
+    }
     const [declaration] = variableSymbol(checker, node)?.declarations ?? [];
     const specifier = declaration && specifierAround(declaration)?.text;
     if (declaration === undefined || specifier === undefined || /^[.#/]|\.json$/.test(specifier))
@@ -355,6 +359,7 @@ export class KeyTranslator {
     const named = ts.isImportSpecifier(declaration) ? (declaration.propertyName ?? declaration.name).text : undefined;
     const name = named ?? (ts.isNamespaceImport(declaration) ? "*" : "default");
     if (!isBuiltin(specifier)) return this.#import(specifier, { name, package: specifier });
+    if (mayDiffer) throw new Untranslatable(node);
     return name === "*" || name === "default"
       ? ["module", specifier]
       : ["get", ["module", specifier], ["literal", name]];

@@ -3,6 +3,7 @@
  * it as `this`, so every unlisted use of a holder or of a keyed field is an escape.
  */
 import { ts } from "ts-morph";
+import { KEYED_METHODS } from "../../../../decorators/collections.ts";
 import { cached } from "../../../model/lookUp.ts";
 import {
   forEachOperand,
@@ -59,7 +60,6 @@ export type StateUse = { readonly node: ts.Node; readonly scope: Scope } & (
   | { readonly kind: "escape" | "inherited"; readonly field?: undefined }
 );
 
-const BY_KEY = new Set(["get", "has", "set", "add", "delete", "getOrInsert", "getOrInsertComputed"]);
 const LISTING = /^(?:Map|Set|Array\.from|Object\.(?:values|entries|fromEntries)|structuredClone)$/;
 /** Helpers are inlined, so their number may grow exponentially. */
 const MOST_SCOPES = 20_000;
@@ -457,7 +457,7 @@ export class UseSearch {
       const [first, second] = call?.arguments ?? [];
       if (name === "size") return whole("size");
       if (call === undefined) return whole("leak");
-      if (BY_KEY.has(name) && first !== undefined) {
+      if (KEYED_METHODS.includes(name) && first !== undefined) {
         if ((name === "set" || name === "add") && !this.#isDropped(call, scope)) whole("leak");
         return byKey(call, first, name !== "get" && name !== "has", name === "add" ? first : second);
       }

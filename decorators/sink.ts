@@ -227,6 +227,8 @@ function copy(given: unknown, copies = new Map<unknown, unknown>(), depth = 0): 
   if (given instanceof RegExp) return new RegExp(given);
   if (given instanceof URL) return new URL(given.href);
   if (ArrayBuffer.isView(given) && "slice" in given) return Uint8Array.prototype.slice.call(given);
+  if (given instanceof ArrayBuffer || given instanceof DataView) return structuredClone(given);
+  if (isImmutable(given)) return given;
   // The runtime may have turned the properties of an instance into accessors.
   const isRecord = Object.getPrototypeOf(given) === Object.prototype;
   const value = isRecord ? given : (Object(ambient.plainView?.(given) ?? given) as object);
@@ -251,6 +253,14 @@ function copy(given: unknown, copies = new Map<unknown, unknown>(), depth = 0): 
     });
   }
   return result;
+}
+
+/** Tests for a value of `Temporal`, but not of a subclass, and for the result of `JSON.rawJSON`. */
+function isImmutable(value: object): boolean {
+  const prototype = Reflect.getPrototypeOf(value);
+  if (prototype === null) return (JSON as unknown as { isRawJSON(value: object): boolean }).isRawJSON(value);
+  const tag: unknown = Reflect.getOwnPropertyDescriptor(prototype, Symbol.toStringTag)?.value;
+  return typeof tag === "string" && tag.startsWith("Temporal.");
 }
 
 const namesakes = new WeakMap<object, new () => object>();

@@ -86,8 +86,10 @@ export class ApplicationObjects implements ApplicationPort {
       else if (isPromise(result)) result.catch((error: unknown) => this.#report(use, error));
     } catch (error) {
       // No method is left on the stack to catch a listener's error.
-      if (use.target === EMITTER) throwUncaught(error);
-      else this.#report(use, error);
+      if (use.target !== EMITTER) return this.#report(use, error);
+      if (this.#options.copies.events && /read only property|not extensible/.test(describeError(error).message))
+        this.#log(`${this.#options.service} still uses the objects in its events, so they are frozen. Change a copy.`);
+      throwUncaught(error);
     }
   }
 

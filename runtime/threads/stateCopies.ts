@@ -105,6 +105,7 @@ const REFUSAL: PropertyDescriptor = { value: refuse };
 function writersOf(value: object): readonly string[] {
   if (isMap(value)) return OF_MAP;
   if (isSet(value)) return OF_SET;
+  if (value instanceof URLSearchParams) return OF_SEARCH;
   return isDate(value) ? OF_DATE : [];
 }
 

@@ -1,3 +1,4 @@
+/// <reference lib="esnext.temporal" />
 import { pino } from "pino";
 import { Counter, Histogram, Registry } from "prom-client";
 import { sink } from "riven";
@@ -6,6 +7,19 @@ import { withMutedSinks } from "../../decorators/sink.ts";
 describe("sink", () => {
   it("discards the calls of an absent logger", () => {
     expect(() => sink<Console>(undefined).info("lost")).not.toThrow();
+  });
+
+  it("passes buffers and values of Temporal, and never the caller's own bytes", () => {
+    const [send, { buffer }] = [jest.fn(), Uint8Array.of(1, 2)];
+    const day = new Temporal.PlainDate(2026, 5, 1);
+    sink({ send }).send(buffer, new DataView(buffer, 1), { day });
+    const [copy, view, record] = send.mock.calls[0] as [ArrayBuffer, DataView, object];
+    new Uint8Array(buffer).fill(0);
+    expect([[...new Uint8Array(copy)], view.getUint8(0), JSON.stringify(record)]).toEqual([
+      [1, 2],
+      2,
+      '{"day":"2026-05-01"}',
+    ]);
   });
 
   it("passes records, errors and child bindings to pino", () => {

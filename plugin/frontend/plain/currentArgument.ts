@@ -11,7 +11,7 @@
 import { ts } from "ts-morph";
 import { isAccess, isAssignment } from "../desugar/nodes.ts";
 import { unwrapped } from "../syntax/references.ts";
-import { childrenOf, nodesIn, returnedBy } from "../syntax/walk.ts";
+import { childrenOf, functionAround, nodesIn, returnedBy } from "../syntax/walk.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, parametersOf } from "./keys/uses.ts";
@@ -113,7 +113,7 @@ export class CurrentArgument {
     if (ts.isBindingElement(declaration)) return [...own, parent.parent];
     if (ts.isForOfStatement(parent.parent)) return [...own, parent.parent.expression];
     if (!ts.isParameter(declaration) || !isCode(parent)) return own;
-    const given = this.#callersOf(parent).flatMap((call) => {
+    const given = this.#callersOf(parent).flatMap((call): readonly ts.Node[] => {
       const operands = operandsOf(call);
       if (!this.#calls(call, parent)) return [...receiverOf(call), ...operands];
       const index = parametersOf(parent).indexOf(declaration);
@@ -139,7 +139,7 @@ export class CurrentArgument {
   /** Lists a node, and the calls that may be on the stack while it runs. */
   #stackOf(node: ts.Node): readonly ts.Node[] {
     const sites = new Set([node]);
-    for (const site of sites) for (const caller of this.#callersOf(codeAround(site))) sites.add(caller);
+    for (const site of sites) for (const caller of this.#callersOf(functionAround(site))) sites.add(caller);
     return [...sites];
   }
 
@@ -148,7 +148,7 @@ export class CurrentArgument {
     const { callees } = this.#facts.pointsTo.heap;
     return stores.some((first) =>
       loads.some((second) => {
-        if (codeAround(first) !== codeAround(second)) return false;
+        if (functionAround(first) !== functionAround(second)) return false;
         // A callback may run many times, and a continuation after the statements that follow it.
         const isCallback = [...(callees.get(first) ?? [])].some((code) => !this.#calls(first, code));
         const isRepeated = first === second && isCallback;
@@ -160,20 +160,22 @@ export class CurrentArgument {
   /** Tests for a call whose code may run after it has returned. */
   #mayRunLater(call: ts.Node): boolean {
     if (!this.#facts.pointsTo.heap.callees.has(call) || ts.isAwaitExpression(call.parent)) return false;
-    const defers = this.#facts.pointsTo.heap.effects.get(call)?.some(({ kind }) => kind === "defer") === true;
-    return defers || this.#facts.service.open.checker.getTypeAtLocation(call).getProperty("then") !== undefined;
+    return (
+      defers(this.#facts, call) ||
+      this.#facts.service.open.checker.getTypeAtLocation(call).getProperty("then") !== undefined
+    );
   }
+}
+
+export function defers(facts: ServiceFacts, node: ts.Node): boolean {
+  return facts.pointsTo.heap.effects.get(node)?.some(({ kind }) => kind === "defer") === true;
 }
 
 function isTimer(facts: ServiceFacts, node: ts.Node): boolean {
   return ts.isCallExpression(node) && /^set(?:Timeout|Interval)$/.test(facts.libraryNameOf(node.expression) ?? "");
 }
 
-function codeAround(node: ts.Node): ts.Node | undefined {
-  return ts.findAncestor(node.parent, (outer) => ts.isFunctionLike(outer) || ts.isPropertyDeclaration(outer));
-}
-
-function operandsOf(call: ts.Node): readonly ts.Node[] {
+export function operandsOf(call: ts.Node): readonly ts.Expression[] {
   return ts.isCallExpression(call) || ts.isNewExpression(call) ? (call.arguments ?? []) : [];
 }
 
@@ -184,7 +186,7 @@ function receiverOf(call: ts.Node): readonly ts.Node[] {
 
 /** Compares two places in one function. */
 function mayRunBefore(first: ts.Node, second: ts.Node): boolean {
-  const code = codeAround(first);
+  const code = functionAround(first);
   const hasFinally = ts.findAncestor(second, (outer) => outer === code || ts.isTryStatement(outer)) !== code;
   let common = first;
   for (; !encloses(common, second); common = common.parent) {

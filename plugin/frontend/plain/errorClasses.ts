@@ -6,14 +6,21 @@ import { findUp } from "../../../decorators/manifest.ts";
 import { distinctBy } from "../../model/lists.ts";
 import type { ModuleExport } from "../../model/plainVerdict.ts";
 import { projectFile } from "../desugar/modules.ts";
-import { packageNamedBy } from "../inPlace/foreignNames.ts";
+import { packageNamedBy, specifierAround } from "../inPlace/foreignNames.ts";
 import { valueExports } from "../syntax/declarationOf.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
+import { nodesIn } from "../syntax/walk.ts";
 import type { ServiceClass } from "./serviceClass.ts";
 
-/** The types of all exports of a package would take longer than the whole proof. A class that is missed arrives as an `Error`. */
+/** The types of all exports of a package would take longer than the whole proof. Only the application could miss another class. */
 const LIKELY = /(?:Error|Exception)$/;
+
+/** Lists the right operands of `instanceof`. */
+export function testedClassesIn(code: ts.Node): readonly ts.Expression[] {
+  const tests = nodesIn(code).filter(ts.isBinaryExpression);
+  return tests.flatMap(({ operatorToken: { kind }, right }) => (kind === ts.SyntaxKind.InstanceOfKeyword ? right : []));
+}
 
 export function errorClassesOf({
   open: { program, checker },
@@ -21,11 +28,9 @@ export function errorClassesOf({
   node,
 }: Pick<ServiceClass, "open" | "modules" | "node">): readonly ModuleExport[] {
   const statements = modules.flatMap((file) => [...file.statements]);
-  const createsErrors = (symbol: ts.Symbol): boolean =>
-    checker
-      .getTypeOfSymbol(symbol)
-      .getConstructSignatures()
-      .some((signature) => isErrorType(checker, signature.getReturnType()));
+  const isErrorClass = (type: ts.Type): boolean =>
+    type.getConstructSignatures().some((signature) => isErrorType(checker, signature.getReturnType()));
+  const createsErrors = (symbol: ts.Symbol): boolean => isErrorClass(checker.getTypeOfSymbol(symbol));
   // A class may also be an expression, the result of a function, or a member of a namespace or a record.
   const ofModule = (file: ts.SourceFile): readonly ModuleExport[] =>
     [...valueExports(file, checker)].flatMap(([symbol, name]): readonly ModuleExport[] => {
@@ -48,11 +53,26 @@ export function errorClassesOf({
         (packageNamedBy(statement.text) ?? RIVEN) !== RIVEN &&
         projectFile(program, statement) === undefined,
     );
+  const tested = modules.flatMap(testedClassesIn);
+  /** Names an operand of `instanceof` as a member of the package, as in `errors.Expired`. */
+  const pathsOf = (operand: ts.Node, from: string): readonly string[][] => {
+    if (ts.isPropertyAccessExpression(operand))
+      return pathsOf(operand.expression, from).map((path) => [...path, operand.name.text]);
+    const [imported] = checker.getSymbolAtLocation(operand)?.declarations ?? [];
+    if (imported === undefined || specifierAround(imported)?.text !== from) return [];
+    if (ts.isImportSpecifier(imported)) return [[(imported.propertyName ?? imported.name).text]];
+    return [ts.isImportClause(imported) ? ["default"] : []];
+  };
   const ofPackage = (specifier: ts.StringLiteral): readonly ModuleExport[] => {
     const module = checker.getSymbolAtLocation(specifier);
     const exported = module === undefined ? [] : checker.getExportsOfModule(module);
-    const found = exported.filter((symbol) => LIKELY.test(symbol.name) && createsErrors(symbol));
-    if (found.length === 0) return [];
+    const found = new Set([
+      ...exported.filter((symbol) => LIKELY.test(symbol.name) && createsErrors(symbol)).map(({ name }) => name),
+      ...tested
+        .filter((operand) => isErrorClass(checker.getTypeAtLocation(operand)))
+        .flatMap((operand) => pathsOf(operand, specifier.text).map((path) => path.join("."))),
+    ]);
+    if (found.size === 0) return [];
     const from = node.getSourceFile().fileName;
     const { resolvedModule } = ts.resolveModuleName(specifier.text, from, program.getCompilerOptions(), ts.sys);
     // Separate types may be installed without their package.
@@ -60,7 +80,7 @@ export function errorClassesOf({
       resolvedModule?.resolvedFileName.includes("/@types/") === true &&
       findUp(`node_modules/${packageNamedBy(specifier.text) ?? ""}`, dirname(from)) === undefined;
     if (resolvedModule === undefined || hasOnlyTypes) return [];
-    return found.map(({ name }) => ({ name, package: specifier.text }));
+    return [...found].map((name) => ({ name, package: specifier.text }));
   };
   return [...modules.flatMap(ofModule), ...distinctBy(specifiers, ({ text }) => text).flatMap(ofPackage)];
 }

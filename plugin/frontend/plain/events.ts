@@ -14,7 +14,9 @@ import { isAssigned, unwrapped } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
 import { membersOf } from "../types/typeKinds.ts";
+import { defers } from "./currentArgument.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { isThenable } from "./handleCalls.ts";
 import { isDropped, parametersOf } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
 import { isCode } from "./serviceClass.ts";
@@ -25,10 +27,6 @@ const ERROR = "error";
 interface Guard {
   readonly guarded: ts.Node;
   readonly handler: ts.Node;
-}
-
-function mayBePromise(node: ts.Node, checker: ts.TypeChecker): boolean {
-  return membersOf(checker.getTypeAtLocation(node)).some((type) => type.getProperty("then") !== undefined);
 }
 
 export function checkEvents(facts: ServiceFacts): readonly Diagnostic[] {
@@ -89,10 +87,6 @@ function textsIn(node: ts.Node): readonly string[] {
   return ts.isStringLiteralLike(node) ? [node.text] : [];
 }
 
-function functionsOf(facts: ServiceFacts): readonly ts.Node[] {
-  return [...new Set([...facts.pointsTo.heap.callees.values()].flatMap((called) => [...called]))];
-}
-
 /** Finds each `catch` that would act on the exception of a listener. */
 function findUnreachableCatches(facts: ServiceFacts, events: ReadonlySet<ts.Node>): readonly Diagnostic[] {
   const { checker, root } = facts.service.open;
@@ -109,7 +103,7 @@ function findUnreachableCatches(facts: ServiceFacts, events: ReadonlySet<ts.Node
     return receivers.length === 0 || receivers.some(({ kind }) => kind !== "builtin");
   };
 
-  const nodes = new Set(functionsOf(facts).flatMap((code) => nodesIn(code)));
+  const nodes = new Set([...new Set(callees.values().flatMap((called) => called))].flatMap((code) => nodesIn(code)));
   const unseen = [...nodes].flatMap(guardsAt).flatMap(({ guarded, handler }) => {
     const inside = throwingInto(facts, guarded);
     const send = inside.find((node) => events.has(node));
@@ -137,10 +131,6 @@ function guardsAt(node: ts.Node): readonly Guard[] {
   return callback ? [{ guarded: node.expression.expression, handler: callback }] : [];
 }
 
-function defers(facts: ServiceFacts, node: ts.Node): boolean {
-  return facts.pointsTo.heap.effects.get(node)?.some(({ kind }) => kind === "defer") === true;
-}
-
 /** Lists the nodes whose exceptions may leave some code. Those of a timer, or of a promise that it drops, do not. */
 function throwingInto(facts: ServiceFacts, root: ts.Node): readonly ts.Node[] {
   const { checker } = facts.service.open;
@@ -153,7 +143,7 @@ function throwingInto(facts: ServiceFacts, root: ts.Node): readonly ts.Node[] {
     });
     for (const code of facts.pointsTo.heap.callees.get(node) ?? []) {
       const isLater = defers(facts, node) || hasModifier(code, ts.SyntaxKind.AsyncKeyword);
-      const isTimer = defers(facts, node) && !mayBePromise(node, checker);
+      const isTimer = defers(facts, node) && !membersOf(checker.getTypeAtLocation(node)).some(isThenable);
       if (!isTimer && !(isLater && isDropped(node, checker))) found.add(code);
     }
   }

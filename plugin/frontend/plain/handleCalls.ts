@@ -19,8 +19,10 @@ import { hasModifier, isAccess, isPath } from "../desugar/nodes.ts";
 import { importNames } from "../propose/sourceStyle.ts";
 import { isIgnored } from "../read/readEvents.ts";
 import { isWrapper, unwrapped } from "../syntax/references.ts";
+import { functionAround } from "../syntax/walk.ts";
 import { handleOf } from "../types/handleOf.ts";
 import { membersOf } from "../types/typeKinds.ts";
+import { operandsOf } from "./currentArgument.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
@@ -37,7 +39,7 @@ export function checkHandleCalls(facts: ServiceFacts): readonly Diagnostic[] {
   return [...sends.flatMap((send) => checkCall(facts, send, sends) ?? []), ...checkPassed(facts), ...checkSinks(facts)];
 }
 
-function isHandle({ kind }: AbstractObject): boolean {
+export function isHandle({ kind }: AbstractObject): boolean {
   return kind === "handle";
 }
 
@@ -46,7 +48,7 @@ function checkCall(facts: ServiceFacts, send: SideEffect, all: readonly SideEffe
   const { node, objects } = send;
   // In `setTimeout(done)`, the library makes the call.
   const passed = operandWith(facts, node, (value) => objects.has(value));
-  const results = passed ? resultsOfFunction(passed, checker) : [checker.getTypeAtLocation(node)];
+  const results = passed ? resultsOf(checker.getTypeAtLocation(passed)) : [checker.getTypeAtLocation(node)];
   const isPromise = results
     .flatMap(membersOf)
     .every((type) => isThenable(type) || type.flags === ts.TypeFlags.Undefined);
@@ -79,16 +81,11 @@ function operandWith(
   call: ts.Node,
   test: (value: AbstractObject) => boolean,
 ): ts.Expression | undefined {
-  const operands = ts.isCallExpression(call) || ts.isNewExpression(call) ? (call.arguments ?? []) : [];
-  return operands.find((operand) => facts.valuesOf(operand).some(test));
+  return operandsOf(call).find((operand) => facts.valuesOf(operand).some(test));
 }
 
-function isThenable(type: ts.Type): boolean {
+export function isThenable(type: ts.Type): boolean {
   return type.getProperty("then") !== undefined;
-}
-
-function resultsOfFunction(node: ts.Node, checker: ts.TypeChecker): readonly ts.Type[] {
-  return resultsOf(checker.getTypeAtLocation(node));
 }
 
 function resultsOf(type: ts.Type | undefined): readonly ts.Type[] {
@@ -99,10 +96,6 @@ function resultsOf(type: ts.Type | undefined): readonly ts.Type[] {
 function ignoredBy(callback: ts.Expression, checker: ts.TypeChecker): ts.Node | undefined {
   const results = resultsOf(checker.getContextualType(callback));
   return results.length > 0 && results.every(({ flags }) => flags & ts.TypeFlags.Void) ? callback : undefined;
-}
-
-function functionAround(node: ts.Node): ts.Node | undefined {
-  return ts.findAncestor(node.parent, ts.isFunctionLike);
 }
 
 function methodOf(call: ts.Node): string | undefined {
@@ -188,7 +181,7 @@ function checkPassed(facts: ServiceFacts): readonly Diagnostic[] {
     isHandle(object) && Object.values(handleOf(checker.getTypeAtLocation(object.node), checker) ?? {}).includes("void");
   const calls = new Set(facts.effects("foreign", "call").map(({ node }) => node));
   return [...calls]
-    .flatMap((call) => (ts.isCallExpression(call) || ts.isNewExpression(call) ? (call.arguments ?? []) : []))
+    .flatMap(operandsOf)
     .filter((operand) => {
       const isWritten = (object: AbstractObject): boolean => isHandle(object) || encloses(operand, object.node);
       return [...reachableFrom(facts.valuesOf(operand), isWritten)].some(hasVoidMethod);
@@ -212,7 +205,8 @@ function checkSinks(facts: ServiceFacts): readonly Diagnostic[] {
   };
   const isParameter = (path: ts.Node): boolean => {
     const declaration = checker.getSymbolAtLocation(path)?.valueDeclaration;
-    return declaration !== undefined && ts.isParameter(declaration);
+    const isBound = declaration !== undefined && (ts.isParameter(declaration) || ts.isBindingElement(declaration));
+    return isBound || (isAccess(path) && isParameter(path.expression));
   };
   const callsIn = (phase: "construct" | "call"): readonly ts.Node[] =>
     facts.effects("sink", phase).flatMap(({ node, objects }) => ([...objects].some(wrapsHandle) ? node : []));

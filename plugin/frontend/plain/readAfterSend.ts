@@ -7,7 +7,7 @@
  *     return row.id;
  */
 import { ts } from "ts-morph";
-import { nodesIn } from "../syntax/walk.ts";
+import { functionAround, nodesIn } from "../syntax/walk.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses } from "./keys/uses.ts";
 import { reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
@@ -29,7 +29,7 @@ function callsLeadingTo(facts: ServiceFacts, send: ts.Node): ReadonlySet<ts.Node
 /** A use in a closure, or around one, may run at any time. So may one in a loop, of a variable that outlasts a round. */
 function variablesAfter(facts: ServiceFacts, call: ts.Node): readonly ts.Node[] {
   const own = functionAround(call);
-  const outermost = ts.findAncestor(own, (code) => ts.isFunctionLike(code) && !functionAround(code));
+  const outermost = ts.findAncestor(own, (code) => !functionAround(code));
   const loop = ts.findAncestor(call, (node) => ts.isIterationStatement(node, false));
   return (outermost === undefined ? [] : nodesIn(outermost)).filter((node) => {
     const declaration = ts.isIdentifier(node) ? facts.pointsTo.variables.meaningOf(node) : undefined;
@@ -37,8 +37,4 @@ function variablesAfter(facts: ServiceFacts, call: ts.Node): readonly ts.Node[] 
     if (node.pos >= call.end || functionAround(node) !== own) return true;
     return loop !== undefined && encloses(loop, node) && !encloses(loop, declaration);
   });
-}
-
-function functionAround(node: ts.Node): ts.Node | undefined {
-  return ts.findAncestor(node.parent, ts.isFunctionLike);
 }

@@ -12,7 +12,9 @@
 import { ts } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
+import { distinctBy } from "../../model/lists.ts";
 import { isAccess } from "../desugar/nodes.ts";
+import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isReference } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
@@ -68,7 +70,32 @@ export function findReceivedWrites(facts: ServiceFacts, { ofMethods }: ServicePa
         }),
     );
   });
-  return [...new Map(found.map((diagnostic) => [JSON.stringify(diagnostic.span), diagnostic])).values()];
+  return [...distinctBy(found, ({ span }) => JSON.stringify(span)), ...findReceivedBuffers(facts)];
+}
+
+/** The copy of a typed array has only its own bytes, so code may use `buffer` only together with the array's bounds. */
+function findReceivedBuffers(facts: ServiceFacts): readonly Diagnostic[] {
+  const { checker, root } = facts.service.open;
+  return [...facts.pointsTo.heap.values].flatMap(([array, values]) => {
+    const { parent: read } = array;
+    const isRead = ts.isPropertyAccessExpression(read) && /^(?:buffer|byteOffset)$/.test(read.name.text);
+    if (!isRead || ![...values].some(isReceived) || isBounded(read)) return [];
+    if (checker.getSymbolAtLocation(read)?.declarations?.some(isOfStandardLibrary) !== true) return [];
+    const message = `the copy of a typed array has another \`${read.name.text}\``;
+    return createDiagnostic("RVN121", message, spanOf(read, root), {
+      label: "the original may be a part of a larger buffer",
+      help: "use the array itself, or pass its bounds too, as in `new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)`.",
+    });
+  });
+}
+
+function isBounded(read: ts.PropertyAccessExpression): boolean {
+  const call = ts.findAncestor(read, ts.isCallOrNewExpression);
+  const parts = [call?.expression, ...(call?.arguments ?? [])].map((part) => part?.getText() ?? "");
+  const at = parts.findIndex((part) => part.startsWith(`${read.expression.getText()}.buffer`));
+  // A `DataView` throws beyond the end of the copy.
+  const hasEnd = parts.length > at + 2 || parts[0] === "DataView";
+  return at >= 0 && hasEnd && parts[at + 1]?.includes("byteOffset") === true;
 }
 
 /** `structuredClone` drops the class of an instance, and that of a Buffer. */

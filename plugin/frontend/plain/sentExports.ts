@@ -15,7 +15,10 @@ import { valueExports } from "../syntax/declarationOf.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { EQUALITIES } from "../types/identityComparison.ts";
+import { testedClassesIn } from "./errorClasses.ts";
 import type { ServiceFacts } from "./facts.ts";
+import { editOf, isHandle } from "./handleCalls.ts";
 import { isReceived, reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
 import { codeOf } from "./serviceClass.ts";
 import type { ServiceSignatures } from "./signatures.ts";
@@ -77,6 +80,7 @@ export function findSentExports(facts: ServiceFacts, signatures: ServiceSignatur
     errors: [
       ...[...classes].filter((node) => isError(node) && exportOfClass(node)).flatMap((node) => checkError(facts, node)),
       ...(copied.size === 0 ? [] : findComparedConstants(facts, exported, copied)),
+      ...findPrivateErrors(facts, exported, (node) => isError(node) && exportOfClass(node) === undefined, classes),
     ],
   };
 }
@@ -113,12 +117,42 @@ function checkError({ service }: ServiceFacts, node: ts.ClassLikeDeclaration): r
   ];
 }
 
-const EQUALITIES: ReadonlySet<ts.SyntaxKind> = new Set([
-  ts.SyntaxKind.EqualsEqualsToken,
-  ts.SyntaxKind.EqualsEqualsEqualsToken,
-  ts.SyntaxKind.ExclamationEqualsToken,
-  ts.SyntaxKind.ExclamationEqualsEqualsToken,
-]);
+/**
+ * Reports `instanceof` with an error's class that is not exported, if the other side may have created the error: an exported
+ * function tests what the service throws, or creates what a handle throws.
+ */
+function findPrivateErrors(
+  facts: ServiceFacts,
+  exported: readonly Exported[],
+  isPrivateError: (node: ts.ClassDeclaration) => boolean,
+  sent: ReadonlySet<ts.Node>,
+): readonly Diagnostic[] {
+  const { open, modules, classes } = facts.service;
+  const classOf = (name: ts.Node): ts.Node | undefined => open.checker.getSymbolAtLocation(name)?.valueDeclaration;
+  const shared = exported.map(({ node }) => node).filter((node) => !classes.some((owner) => owner === node));
+  const targets = facts.effects("send", "call").flatMap(({ objects }) => [...objects]);
+  const creations = targets.some(isHandle) ? shared.flatMap((code) => nodesIn(code).filter(ts.isNewExpression)) : [];
+  const created = new Set(creations.map(({ expression }) => classOf(expression)));
+  const ofApplication = new Set(shared.filter((code) => !ts.isClassDeclaration(code)).flatMap(testedClassesIn));
+  return modules.flatMap(testedClassesIn).flatMap((use) => {
+    const node = classOf(use);
+    const isOwn = node !== undefined && ts.isClassDeclaration(node) && modules.some((file) => file === node.parent);
+    if (!isOwn || !isPrivateError(node)) return [];
+    const mayBeCopy = created.has(node) || (ofApplication.has(use) && sent.has(node));
+    return mayBeCopy ? requireExport(facts, use, node, "this would not hold for the copy of an error") : [];
+  });
+}
+
+function requireExport(facts: ServiceFacts, use: ts.Node, statement: ts.Node, label: string): Diagnostic {
+  const [name, { root }, start] = [use.getText(), facts.service.open, statement.getStart()];
+  return createDiagnostic("RVN179", `each thread has its own \`${name}\``, spanOf(use, root), {
+    label,
+    path: [{ what: "a copy cannot refer to this", span: spanOf(statement, root) }],
+    help: `export \`${name}\`. A copy then refers to that of its receiver.`,
+    fixes: [{ title: `Export \`${name}\``, edits: [editOf(facts, statement, start, start, "export ")] }],
+  });
+}
+
 const SEARCHES = /^(?:is|includes|indexOf|lastIndexOf|has)$/;
 
 /** Reports the private constants that exported code compares, or hands out, where the application may run that code. */
@@ -137,17 +171,9 @@ function findComparedConstants(
       if (isTopLevel && facts.topLevelValues(declaration).some((value) => copied.has(value)))
         uses.set(declaration, name);
     }
-  return [...uses].flatMap(([declaration, use]) => {
-    if (exported.some(({ node }) => node === declaration)) return [];
-    const [name, statement] = [declaration.name.getText(), spanOf(declaration.parent.parent, open.root)];
-    const edits = [{ span: spanOf(declaration.parent, open.root), newText: `export ${declaration.parent.getText()}` }];
-    return createDiagnostic("RVN179", `the application would get a copy of \`${name}\``, spanOf(use, open.root), {
-      label: "this can tell the copy from the constant",
-      path: [{ what: "the service may hand out this object", span: statement }],
-      help: `export \`${name}\`. The application then gets its own object.`,
-      fixes: [{ title: `Export \`${name}\``, edits }],
-    });
-  });
+  return [...uses]
+    .filter(([declaration]) => !exported.some(({ node }) => node === declaration))
+    .map(([{ parent }, use]) => requireExport(facts, use, parent.parent, "this can tell a copy from the constant"));
 }
 
 function showsIdentity(name: ts.Identifier): boolean {

@@ -22,7 +22,7 @@ import type { ServiceClass } from "./serviceClass.ts";
 export interface CopyNeeds {
   /** A noun phrase for the part that no copy can have. */
   readonly blocker: string | undefined;
-  /** The immutable classes whose instances it may hold. */
+  /** The classes with methods whose instances it may hold. */
   readonly classes: readonly ts.ClassDeclaration[];
   /** The classes without methods whose instances it may hold. */
   readonly dataClasses?: readonly ts.ClassDeclaration[];
@@ -43,7 +43,7 @@ const CONTAINERS = /^(?:Readonly)?(?:Array|Map|Set)$/;
 const VALUES = new Set(["Date", "Buffer", ...TYPED_ARRAYS]);
 /** See runtime/system/packing/builtInValues.ts. */
 const BUILT_INS =
-  /^(?:Instant|ZonedDateTime|Duration|Plain(?:Date|Time|DateTime|YearMonth|MonthDay)|URL|RegExp|ArrayBuffer)$/;
+  /^(?:Instant|ZonedDateTime|Duration|Plain(?:Date|Time|DateTime|YearMonth|MonthDay)|URL|RegExp|ArrayBuffer|DataView|RawJSON)$/;
 /** A generic type may unfold without end. */
 const MOST_TYPES = 5000;
 
@@ -53,7 +53,7 @@ function isOfPackage(node: ts.Declaration | undefined): boolean {
 
 export class ServiceSignatures {
   readonly describer: TypeDescriber;
-  /** The immutable classes that cross threads. */
+  /** The classes with methods that cross threads. */
   readonly classes = new Set<ts.ClassDeclaration>();
   /** The classes without methods that the parameters name. An instance needs its class only if it is sent back. */
   readonly dataClasses = new Set<ts.ClassDeclaration>();
@@ -70,7 +70,7 @@ export class ServiceSignatures {
     this.describer = createTypeDescriber(service.open.checker, classes);
   }
 
-  /** @param isOnlyRead No code changes the copy or its original while both exist, so the classes may be mutable. */
+  /** @param isOnlyRead A write to the copy is refused while the original can be read, so the classes may be mutable. */
   copying(root: ts.Type, isOnlyRead = false, isAtStart = false): CopyNeeds {
     const { checker } = this.service.open;
     const types = new Set([root]);
@@ -184,7 +184,7 @@ export class ServiceSignatures {
     if (properties.some(hasSymbol)) return { blocker: "a property whose key is a symbol", classes: [] };
     const classes = new Set(declared);
     for (const node of new Set(objects.flatMap(classesOf))) {
-      const needs = this.copying(this.instanceTypeOf(node));
+      const needs = this.copying(this.instanceTypeOf(node), true);
       if (needs.blocker !== undefined) return needs;
       for (const owner of needs.classes) classes.add(owner);
     }
@@ -193,14 +193,14 @@ export class ServiceSignatures {
 
   /** Reports a result or an operand of a send that cannot be copied. */
   checkCopy(type: ts.Type, values: Values, what: string, node: ts.Node): void {
-    const declared = this.copying(type);
+    const declared = this.copying(type, true);
     const { blocker, classes } =
       declared.blocker !== undefined || isScalar(type) ? declared : this.#copyingObjects(values, declared.classes);
     for (const owner of classes) this.classes.add(owner);
     if (blocker !== undefined)
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
         label: `this is or holds ${blocker}`,
-        help: "send plain data, or an instance of an exported class whose fields are all `readonly`.",
+        help: "send plain data, or an instance of an exported class that has no `#` member and no arrow function.",
       });
     else if (declared.packageClass !== undefined && [...reachableFrom(values)].some(({ kind }) => kind === "foreign"))
       this.refusals.report(node, "RVN121", `${what} cannot be copied to another thread`, node, {
@@ -235,7 +235,7 @@ export class ServiceSignatures {
       classes,
       dataClasses = [],
       hasBuiltIns = false,
-    } = this.copying(type, false, ts.isConstructorDeclaration(node.parent));
+    } = this.copying(type, true, ts.isConstructorDeclaration(node.parent));
     // A class whose methods only act, such as a client with a `readonly` address, is no value to copy.
     const handle = blocker === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
     if (handle !== undefined) {

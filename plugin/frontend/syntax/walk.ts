@@ -66,6 +66,11 @@ export function returnedBy({ body }: { readonly body: ts.ConciseBody }): readonl
   return statements.flatMap(({ expression }) => expression ?? []);
 }
 
+/** Finds the function or the member of a class whose code holds a node. */
+export function functionAround(node: ts.Node): ts.Node | undefined {
+  return ts.findAncestor(node.parent, (outer) => ts.isFunctionLike(outer) || ts.isClassElement(outer));
+}
+
 /** Finds the innermost node that contains a range. */
 export function nodeAround(node: ts.Node, start: number, end: number): ts.Node {
   const child = ts.forEachChild(node, (candidate) =>

@@ -1,5 +1,6 @@
 /** The built-in classes whose instances are no plain data, but are determined by a few primitives. */
 /// <reference lib="esnext.temporal" />
+import { isRawJson, rawJson } from "../../wire/codec/plainData.ts";
 
 interface BuiltInValue {
   /** The value of `Symbol.toStringTag`, or its equivalent. Unlike a prototype, it is the same in every realm. */
@@ -40,16 +41,28 @@ export const BUILT_IN_VALUES: readonly BuiltInValue[] = [
   },
   { tag: "URL", partsOf: ({ href }: URL) => [href], create: (href: string) => new URL(href) },
   {
+    tag: "URLSearchParams",
+    partsOf: (query: URLSearchParams) => [[...query]],
+    create: (pairs: [string, string][]) => new URLSearchParams(pairs),
+  },
+  {
     tag: "ArrayBuffer",
     partsOf: (buffer: ArrayBuffer) => [new Uint8Array(buffer)],
     create: (bytes: Uint8Array) => bytes.buffer,
   },
+  {
+    tag: "DataView",
+    partsOf: ({ buffer, byteOffset, byteLength }: DataView) => [new Uint8Array(buffer), byteOffset, byteLength],
+    create: (bytes: Uint8Array, offset: number, length: number) => new DataView(bytes.buffer, offset, length),
+  },
+  { tag: "raw JSON", partsOf: ({ rawJSON }: { readonly rawJSON: string }) => [rawJSON], create: rawJson },
 ];
 
 const INDEXES = new Map(BUILT_IN_VALUES.map(({ tag }, index) => [`[object ${tag}]`, index]));
 
 /** Returns the index of a value's class. An instance of a subclass has none. */
 export function findBuiltIn(value: object): number | undefined {
+  if (isRawJson(value)) return INDEXES.get("[object raw JSON]");
   const index = INDEXES.get(Object.prototype.toString.call(value));
   const base = index === undefined ? null : Reflect.getPrototypeOf(Reflect.getPrototypeOf(value) ?? {});
   return base !== null && Reflect.getPrototypeOf(base) === null ? index : undefined;

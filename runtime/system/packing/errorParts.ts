@@ -51,14 +51,18 @@ export function partsOfError(error: Error, { exports, isHosted, hides, construct
   const described = describeError(error);
   const values = new Map<string | symbol, unknown>(Object.entries(described)).set("stack", error.stack);
   // The copy has no `#` fields, and lacks the prototypes of unknown classes.
-  if (!isHosted)
-    for (const prototype of chain.slice(0, -1)) for (const name of gettersOf(prototype)) read(error, name, values);
-  for (const key of Reflect.ownKeys(error).filter(isPortable))
+  for (const [index, prototype] of isHosted ? [] : chain.slice(0, -1).entries())
+    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+      if (name !== "constructor" && (!("value" in property) || index < chain.indexOf(known ?? own)))
+        read(error, name, values);
+  const ownKeys = Reflect.ownKeys(error).filter(isPortable);
+  for (const key of ownKeys)
     if (runsGetters || "value" in (Reflect.getOwnPropertyDescriptor(error, key) ?? {})) read(error, key, values);
   const showsData = known === own || !(hasToJson(error) || hides(own));
   const isListed = (key: string | symbol): boolean => key !== "stack" && {}.propertyIsEnumerable.call(error, key);
   const isShown = (key: string | symbol): boolean => isListed(key) && (showsData || key in described);
-  const properties = [...values].map(([key, value]): ErrorProperty => [key, value, isShown(key)]);
+  const keys = new Set([...ownKeys.filter((key) => values.has(key)), ...values.keys()]);
+  const properties = [...keys].map((key): ErrorProperty => [key, values.get(key), isShown(key)]);
   const needsConstructor = known !== own || properties.some(([, value]) => typeof value === "function");
   const rebuilt = needsConstructor && constructs ? findConstruction(error, properties, namesakes) : undefined;
   if (rebuilt !== undefined) return rebuilt;
@@ -82,14 +86,6 @@ function read(error: Error, key: string | symbol, values: Map<string | symbol, u
   } catch {
     // The getter throws for the original too, so no caller relies on it.
   }
-}
-
-const getters = new WeakMap<object, readonly string[]>();
-
-function gettersOf(prototype: object): readonly string[] {
-  return getters.getOrInsertComputed(prototype, () =>
-    Object.getOwnPropertyNames(prototype).filter((name) => Reflect.getOwnPropertyDescriptor(prototype, name)?.get),
-  );
 }
 
 /**

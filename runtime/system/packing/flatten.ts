@@ -1,8 +1,8 @@
 /** Turns a graph of objects into its items; see items.ts. */
 import { types } from "node:util";
 import { describeFault, joinPath, PayloadError, printKey } from "../../wire/codec/payloadError.ts";
-import { admitsRecord, classOf, hasToJson, isObject, kindOf } from "../../wire/codec/plainData.ts";
-import { hasNamedProperties, isLeaf, isMatch } from "../../wire/codec/treeWalk.ts";
+import { admitsRecord, classOf, hasToJson, isObject, isRawJson, kindOf } from "../../wire/codec/plainData.ts";
+import { hasNamedProperties, hasTraps, isLeaf, isMatch } from "../../wire/codec/treeWalk.ts";
 import { BUILT_IN_VALUES, findBuiltIn } from "./builtInValues.ts";
 import { isError, partsOfError, type ErrorProperty, type ErrorRules } from "./errorParts.ts";
 import { ARRAY, BUILT_IN, CONSTANT, CONSTRUCTED, END, ERROR, INSTANCE, LEAF, MAP } from "./items.ts";
@@ -74,7 +74,7 @@ class Flattening {
   }
 
   #addObject(object: object, holder: Node | undefined, step: Step, mode: Unknown): void {
-    const { constants, exports, admits, outcomesOf } = this.#rules;
+    const { constants, exports, admits, isHosted, outcomesOf } = this.#rules;
     const begin = (code: number, content: Node["content"], ...operands: readonly unknown[]): void => {
       this.#numbers.set(object, this.#nodes.push({ object, code, mode, holder, step, content }) - 1);
       this.#items.push(code, ...operands);
@@ -84,15 +84,18 @@ class Flattening {
     const prototype = Reflect.getPrototypeOf(object);
     if (outcomesOf !== undefined && holdsCode(object, prototype))
       return begin(STAND_IN, 0, typeof object === "function");
+    if (mode === "refuse" && !isHosted && hasTraps(object))
+      throw new PayloadError(`${pathOf(holder, step)} is a Proxy or a module. Pass its data, as { ...object } does.`);
     if (prototype === Object.prototype) return begin(RECORD, 0);
-    if (prototype === null) return begin(WITHOUT_PROTOTYPE, 0);
+    if (prototype === null && !isRawJson(object)) return begin(WITHOUT_PROTOTYPE, 0);
     if (isError(object)) {
       const { classIndex, operands, properties } = partsOfError(object, this.#rules);
       if (operands !== undefined) return begin(CONSTRUCTED, properties, classIndex, this.#itemsOf(operands));
       const [name, message] = ["name", "message"].map((key) => properties.find(([other]) => other === key)?.[1]);
-      const isLent = this.#rules.isReceived && exports.indexOf(prototype) === undefined;
+      const isLent = this.#rules.isReceived && prototype !== null && exports.indexOf(prototype) === undefined;
       const origin = isLent ? exports.lend(prototype) : (exports.origins.get(object) ?? 0);
-      return begin(ERROR, properties, classIndex, origin, ...[name, message].map((text) => (isText(text) ? text : "")));
+      const texts = [object.constructor.name, name, message].map((text) => (typeof text === "string" ? text : ""));
+      return begin(ERROR, properties, classIndex, origin, ...texts);
     }
     const classIndex = exports.indexOf(prototype);
     if (classIndex !== undefined) return begin(INSTANCE, 0, classIndex);
@@ -205,10 +208,6 @@ function holdsCode(object: object, prototype: object | null): boolean {
   const isCode = (property: PropertyDescriptor): boolean =>
     !("value" in property) || typeof property.value === "function";
   return prototype === Object.prototype && Object.values(Object.getOwnPropertyDescriptors(object)).some(isCode);
-}
-
-function isText(value: unknown): value is string {
-  return typeof value === "string";
 }
 
 function isListOfPrimitives(array: readonly unknown[]): boolean {

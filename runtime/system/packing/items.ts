@@ -25,7 +25,7 @@ export const SET = 7;
 export const BUILT_IN = 8;
 /** Its place in a constant. */
 export const CONSTANT = 9;
-/** The number of its nearest known class, that of the application's own prototype or 0, its name and its message. */
+/** The number of its nearest known class, that of the application's own prototype or 0, its class's name, its name and its message. */
 export const ERROR = 10;
 /** The number of its class, and the items of the constructor's arguments. */
 export const CONSTRUCTED = 11;

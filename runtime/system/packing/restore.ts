@@ -1,4 +1,5 @@
 /** Creates the graph of objects that some items describe; see items.ts. */
+import type { AnyClass } from "../../../decorators/binding.ts";
 import { BUILT_IN_VALUES } from "./builtInValues.ts";
 import { construct, createError } from "./errorParts.ts";
 import { ARRAY, BUILT_IN, CONSTANT, CONSTRUCTED, END, ERROR, INSTANCE, LEAF, MAP } from "./items.ts";
@@ -61,13 +62,18 @@ class Restoration {
     if (code === BUILT_IN) return BUILT_IN_VALUES[first as number]?.create(...(this.#next() as never[])) as object;
     const known = this.#exports.classAt(first as number);
     if (code === INSTANCE) return Object.create(known.prototype) as object;
-    if (code === ERROR) return this.#createError(known.prototype);
+    if (code === ERROR) return this.#createError(known);
     return construct(known, restore(this.#next() as unknown[], this.#exports) as unknown[]);
   }
 
-  #createError(known: object): object {
+  #createError(known: AnyClass): object {
     const origin = this.#next() as number;
-    const error = createError(this.#exports.lentAt(origin) ?? known, this.#next() as string, this.#next() as string);
+    const namesake = this.#exports.namesakeOf(known, this.#next() as string);
+    const error = createError(
+      this.#exports.lentAt(origin) ?? namesake.prototype,
+      this.#next() as string,
+      this.#next() as string,
+    );
     if (origin > 0) this.#exports.origins.set(error, origin);
     return error;
   }

@@ -32,6 +32,7 @@ export class SharedExports {
   readonly #lentNumbers = new WeakMap<object, number>();
   /** On a thread, the number of that prototype for each copy of such an error. */
   readonly origins = new WeakMap<object, number>();
+  readonly #namesakes = new Map<AnyClass, Map<string, AnyClass>>();
   readonly #classes: (AnyClass | undefined)[] = [...ERRORS, undefined];
   readonly #indexes = new Map<unknown, number>();
   readonly #parts: (readonly object[])[] = [];
@@ -69,6 +70,14 @@ export class SharedExports {
     return this.#lent[number - 1];
   }
 
+  /** Stands for an error's class that only the sender has, whose name code may test, and loggers print. */
+  namesakeOf(known: AnyClass, name: string): AnyClass {
+    const heirs = this.#namesakes.getOrInsertComputed(known, () => new Map([[known.name, known]]));
+    if (!heirs.has(name) && heirs.size < MOST_LENT)
+      heirs.set(name, Object.defineProperty(class extends (known as ErrorConstructor) {}, "name", { value: name }));
+    return heirs.get(name) ?? known;
+  }
+
   /** A class that its package lacks stands for `Error`. */
   classAt(index: number): AnyClass {
     if (index === ASSERTION_ERROR) return process.getBuiltinModule("node:assert").AssertionError;
@@ -91,7 +100,9 @@ export class SharedExports {
 
   /** Node finds only some names of a CommonJS module, which is itself the default export. */
   #addOfPackage([namespace, name]: readonly unknown[]): void {
-    const found = (read(namespace, name) ?? read(read(namespace, "default"), name)) as AnyClass | undefined;
+    const path = String(name).split(".");
+    const found = (path.reduce(read, namespace) ?? ["default", ...path].reduce(read, namespace)) as
+      AnyClass | undefined;
     if (found !== undefined) this.ofPackages.set(this.#classes.length, found);
     this.#classes.push(found);
   }

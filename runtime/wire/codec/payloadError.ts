@@ -9,7 +9,7 @@
 import { isBound } from "../../../decorators/binding.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { UNRESTRICTED, type PayloadRules } from "./payloadRules.ts";
-import { admitsRecord, hasToJson, kindOf, MAX_NESTING } from "./plainData.ts";
+import { admitsRecord, hasToJson, isRawJson, kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
 import { isDate } from "./dates.ts";
 
@@ -124,6 +124,7 @@ function describeInstance(value: object, path: string): string {
   }
   if (isLattice(value)) return describeLattice(value, path);
 
+  if (isRawJson(value)) return `${path} is the result of JSON.rawJSON. Send its text.`;
   if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
   // The help names no spread, which would lose the content of getters, of `#` members, and of built-in objects such as
   // a URL.

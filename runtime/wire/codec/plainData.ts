@@ -70,13 +70,20 @@ export function uncheckedEntries(collection: Map<unknown, unknown> | Set<unknown
 /** Classifies an object. An instance of a class without methods and accessors is a record. */
 export function kindOf(value: object): DataKind {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Object.prototype || prototype === null) return "record";
+  if (prototype === Object.prototype) return "record";
+  if (prototype === null) return isRawJson(value) ? "other" : "record";
   if (value instanceof Uint8Array) return "bytes";
   if (Array.isArray(value)) return prototype === Array.prototype || rootDistance(prototype) === 1 ? "array" : "other";
   if (isMap(value)) return prototype === Map.prototype || isRuntimeCollection(value) ? "map" : "other";
   if (isSet(value)) return prototype === Set.prototype || isRuntimeCollection(value) ? "set" : "other";
   return rootDistance(prototype) === 0 || isDataClass(prototype as object) ? "record" : "other";
 }
+
+/** Such an object looks like a record, but `JSON.stringify` prints its text. */
+export const { isRawJSON: isRawJson, rawJSON: rawJson } = JSON as unknown as {
+  readonly isRawJSON: (value: unknown) => boolean;
+  readonly rawJSON: (text: string) => object;
+};
 
 /** Tests for a collection whose prototype is the runtime's, and not that of an author's subclass. */
 function isRuntimeCollection(value: object): boolean {

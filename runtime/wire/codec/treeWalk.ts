@@ -7,6 +7,7 @@
  *
  * Generated writers decide that while they write, and leave to this walk what they leave to the general routine.
  */
+import { isModuleNamespaceObject, isProxy } from "node:util/types";
 import { isDate } from "./dates.ts";
 import { classOf, DEEP_NESTING, isObject, kindOf } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
@@ -107,7 +108,7 @@ export class TreeWalk {
       if (!this.isTree(record[name as keyof object], depth)) return false;
       size++;
     }
-    return !(this.#inspects(size) && hasHiddenProperties(record));
+    return !(this.#inspects(size) && (hasTraps(record) || hasHiddenProperties(record)));
   }
 
   #inspects(size: number): boolean {
@@ -143,6 +144,11 @@ export function isMatch(array: readonly unknown[]): boolean {
 /** Only a list of all keys shows the named properties of an array, and that has a string for each element. */
 export function hasNamedProperties(dense: readonly unknown[]): boolean {
   return Reflect.ownKeys(dense).length > dense.length + 1;
+}
+
+/** Tests for an object that looks like a record, but computes its properties. */
+export function hasTraps(object: object): boolean {
+  return isProxy(object) || isModuleNamespaceObject(object);
 }
 
 /** Tests for what `for … in` does not show: a symbol, an accessor, or a property that is not enumerable. */

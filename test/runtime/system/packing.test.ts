@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { Packing } from "../../../runtime/system/packing.ts";
 import { MessageCodec } from "../../../runtime/wire/codec/messageCodec.ts";
 import { UNRESTRICTED } from "../../../runtime/wire/codec/payloadRules.ts";
-import { isObject } from "../../../runtime/wire/codec/plainData.ts";
+import { isObject, rawJson } from "../../../runtime/wire/codec/plainData.ts";
 
 class Money {
   constructor(readonly cents: number) {}
@@ -223,4 +223,46 @@ it("shows no data of an unknown class that chooses what a serialiser sees", () =
   }
   const copy = copyOf(new Denied());
   expect([copy instanceof Known, copy.password, JSON.stringify(copy)]).toEqual([true, "hunter2", "{}"]);
+});
+
+describe("an object that only looks like a record", () => {
+  it.each([undefined, { id: { rawJSON: "1" } }])("is copied with its raw JSON, after %j", (usual) => {
+    expect(JSON.stringify(channelAfter(usual)({ id: rawJson("12345678901234567890") }))).toBe(
+      '{"id":12345678901234567890}',
+    );
+  });
+
+  it("is refused if it is a Proxy", () => {
+    const counts = new Proxy({}, { get: (target, name): unknown => Reflect.get(target, name) ?? 0 });
+    expect(() => channelAfter()({ counts })).toThrow("value.value.counts is a Proxy");
+  });
+});
+
+it("copies a view with its buffer, and the parameters of a query", () => {
+  const [view, query] = copyOf([
+    new DataView(Uint8Array.of(1, 2, 3).buffer, 1, 1),
+    new URLSearchParams("a=1&a=+"),
+  ] as const);
+  expect([view.byteOffset, view.getUint8(0), view.buffer.byteLength, query.getAll("a")]).toEqual([1, 2, 3, ["1", " "]]);
+});
+
+it("keeps the order of an error's properties", () => {
+  const error = Object.assign(new Known("late"), { from: 1, code: "LATE", name: "Late" });
+  expect(Object.keys(copyOf(error))).toEqual(["from", "code", "name"]);
+});
+
+it("keeps the name of an error's unknown class, and throws when one of its methods is read", () => {
+  class Conflict extends Known {
+    isRetryable(): boolean {
+      return true;
+    }
+  }
+  const copy = copyOf(new Conflict());
+  expect([copy.constructor.name, copy instanceof Known]).toEqual(["Conflict", true]);
+  expect(() => typeof copy.isRetryable).toThrow("isRetryable is a function");
+});
+
+it("finds the class of an error within a member of its package", () => {
+  const own = new Packing([[{ default: { errors: { Known } } }, "errors.Known"]]);
+  expect(own.unpack(own.pack(new Known()))).toBeInstanceOf(Known);
 });

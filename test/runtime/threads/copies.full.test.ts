@@ -57,6 +57,12 @@ it("keeps an exported class with mutable fields, also on the way there and back"
   expect((await league.confirm(new Signup())).signup).toBeInstanceOf(Signup);
 });
 
+it("keeps the getters and the methods of an entry, whose copy refuses a change", async () => {
+  const tally = await league.win("reds");
+  expect(tally.points).toBe(3);
+  expect(() => tally.win()).toThrow(TypeError);
+});
+
 it("keeps the groups of a match, and a missing prototype", async () => {
   expect((await league.season("cup 2026"))?.groups?.["year"]).toBe("2026");
   expect(Reflect.getPrototypeOf(await league.roles("ada"))).toBeNull();

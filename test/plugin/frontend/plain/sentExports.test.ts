@@ -13,6 +13,11 @@ const GET = "@Ask() get(id: string): readonly string[] { return this.items.get(i
 const FAIL = "@Ask() fail(): void { throw new Late(); }";
 const lateWith = (members: string): string => `export class Late extends Error { ${members} }`;
 const returning = (value: string): string => `@Ask() get() { return ${value}; }`;
+const catching = (name: string): string =>
+  `@Ask() async save(store: () => Promise<void>) { try { await store(); } catch (error) { return error instanceof ${name}; } }`;
+const reading = (value: string): string => serviceWith("", `@Ask() read(bytes: Uint8Array) { return ${value}; }`);
+const ITEM =
+  "export class Item { count = 0; get twice() { return 2 * this.count; } add(n: number) { this.count += n; return this; } }";
 
 /** The exports that the runtime gets, with `=` before a constant, or else the code and the text of each refusal. */
 const CASES: { readonly [name: string]: readonly [expected: string, source: string] } = {
@@ -59,6 +64,31 @@ const CASES: { readonly [name: string]: readonly [expected: string, source: stri
     serviceWith(lateWith("#days = 1; count() { return this.#days; }"), FAIL),
   ],
   "an error with an arrow function": ["RVN121 explain", serviceWith(lateWith("explain = () => this.message;"), FAIL)],
+  "a private error that an export tests": [
+    "RVN179 Late",
+    serviceWith("class Late extends Error {} export const isLate = (error: unknown) => error instanceof Late;", FAIL),
+  ],
+  "a private error that a handle may throw": [
+    "RVN179 Late",
+    serviceWith("class Late extends Error {} export const late = () => new Late();", catching("Late")),
+  ],
+  "a private error that stays on its thread": ["", serviceWith("class Late extends Error {}", FAIL + catching("Late"))],
+  "a class with a getter and mutable fields": [
+    "Item",
+    serviceWith(ITEM, "@Ask() more(item: Item) { return new Item().add(item.twice); }"),
+  ],
+  "a method that changes such an argument": [
+    "RVN198 this.count, Item",
+    serviceWith(ITEM, "@Ask() more(item: Item): void { item.add(1); }"),
+  ],
+  "the buffer of an argument": ["RVN121 bytes.buffer", reading("new DataView(bytes.buffer).getUint8(0)")],
+  "its offset": ["RVN121 bytes.byteOffset", reading("bytes.byteOffset")],
+  "its buffer to the end": [
+    "RVN121 bytes.buffer, RVN121 bytes.byteOffset",
+    reading("new Int8Array(bytes.buffer, bytes.byteOffset).length"),
+  ],
+  "its buffer with its bounds": ["", reading("Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).length")],
+  "the buffer of another array": ["", reading("new Uint8Array(bytes.length).buffer.byteLength")],
   "a getter in a result": [
     "RVN121 unknown",
     serviceWith("", "@Ask() get(): unknown { return { get size() { return 1; } }; }"),
@@ -74,7 +104,16 @@ const CASES: { readonly [name: string]: readonly [expected: string, source: stri
 const sources = Object.values(CASES).map(([, source], index) => [`case${String(index)}.ts`, source] as const);
 let verdicts: ReturnType<typeof proveAll>;
 
-beforeAll(() => void (verdicts = proveAll(Object.fromEntries(sources))));
+const TESTING = serviceWith('import { z } from "zod";', catching("z.core.$ZodError"), '{ isolated: ["items"] }');
+
+beforeAll(() => void (verdicts = proveAll({ ...Object.fromEntries(sources), "testing.ts": TESTING })));
+
+it("lists a class within a package that `instanceof` names", () => {
+  expect(verdicts.get("testing.ts")).toHaveProperty(
+    "service.classes",
+    expect.arrayContaining([{ name: "z.core.$ZodError", package: "zod" }]),
+  );
+});
 
 it.each(Object.entries(CASES).map(([name, [expected]], index) => [name, expected, index] as const))(
   "%s: %j",

@@ -32,6 +32,19 @@ export class Signup {
   name = "";
 }
 
+export class Tally {
+  wins = 0;
+
+  get points(): number {
+    return 3 * this.wins;
+  }
+
+  win(): this {
+    this.wins++;
+    return this;
+  }
+}
+
 export const Expired = class extends Error {};
 export const Errors = { Full: class extends RangeError {} };
 
@@ -57,6 +70,7 @@ const STEPS: Record<"north" | "south", { by: number }> = { north: { by: 1 }, sou
 export class League extends EventEmitter<{ entered: [captain: Player, players: Player[], verdict: object] }> {
   private readonly teams = new Map<string, Team>();
   private readonly places = new Map<string, number>();
+  private readonly tallies = new Map<string, Tally>();
   private readonly days = new Map<string, Temporal.PlainDate>();
   private readonly tiers = new Map<string, { tier: { perks: string[] }; vector: number[]; home: URL }>();
 
@@ -102,6 +116,10 @@ export class League extends EventEmitter<{ entered: [captain: Player, players: P
 
   @Ask() login(name: string): Denied | { token: string } {
     return this.teams.has(name) ? { token: name } : new Denied("unknown");
+  }
+
+  @Ask() win(name: string): Tally {
+    return this.tallies.getOrInsert(name, new Tally()).win();
   }
 
   @Ask() confirm(signup: Signup): { signup: unknown } {

@@ -61,7 +61,8 @@ export function markRole(
   return (target, context) => {
     const description = { name: context?.name ?? declaredName(target), ...kind };
     const recorded = callRecorder()?.recordClass(target as never, description.name);
-    marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file };
+    const loadedIn = kind.isService ? { env: { ...process.env }, cwd: process.cwd() } : undefined;
+    marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file, loadedIn };
     const complete = (): void => {
       recordMembers(recorded ?? target);
       if (recorded !== undefined && ambient.boundClasses?.has(target) === true) ambient.boundClasses.add(recorded);

@@ -20,7 +20,12 @@ const MARKS = Symbol.for("riven.marks");
 export interface Marks {
   /** `prototype` identifies the class that `@Role` received, which a decorator above it may replace by a subclass. */
   role:
-    | { readonly description: RoleDescription; readonly prototype: unknown; readonly file: string | undefined }
+    | {
+        readonly description: RoleDescription;
+        readonly prototype: unknown;
+        readonly file: string | undefined;
+        readonly loadedIn: { readonly env: NodeJS.ProcessEnv; readonly cwd: string } | undefined;
+      }
     | undefined;
   readonly triggers: Map<string, Trigger>;
   readonly fifo: Set<string>;

@@ -1,10 +1,32 @@
 /** Chooses the `process.env` of a worker. */
 import { SHARE_ENV } from "node:worker_threads";
+import { ancestorsOf } from "../../decorators/metadata.ts";
+import { isFullyDigested } from "../state/constants/digests.ts";
+import type { Deployment } from "../system/deployment.ts";
 
-/** @param isShared Only where calls read it, because a module that sets a variable would do so again in each thread. */
-export function environmentOfThread(isShared: boolean): typeof SHARE_ENV | NodeJS.ProcessEnv {
+/**
+ * Returns the environment in which the application has loaded a service.
+ *
+ * @throws Error if a constant that no comparison sees may depend on what all threads share, and that has changed.
+ */
+export function environmentOfLoading(
+  name: string,
+  { constants, frozenRoles }: Pick<Deployment, "constants" | "frozenRoles">,
+): NodeJS.ProcessEnv {
+  const [loaded] = frozenRoles.flatMap(({ role }) => ancestorsOf(role)[0]?.marks.role?.loadedIn ?? []);
+  if (loaded === undefined) return { ...process.env };
+  const changed = loaded.env["TZ"] === process.env["TZ"] ? loaded.cwd !== process.cwd() && "directory" : "time zone";
+  const hidden = changed && constants.find(({ value, beside }) => beside !== undefined || !isFullyDigested(value));
+  if (!hidden) return loaded.env;
+  throw new Error(
+    `The application has changed the ${changed} since it imported ${name}, so the threads might get another value for ` +
+      `${hidden.name} of ${hidden.file}. Make that change in a module that is imported first.`,
+  );
+}
+
+export function environmentOfThread(): typeof SHARE_ENV | NodeJS.ProcessEnv {
   // A test runner replaces `process.env`, and Node would share or copy the original.
-  return isShared && isNative(process.env) ? SHARE_ENV : { ...process.env };
+  return isNative(process.env) ? SHARE_ENV : { ...process.env };
 }
 
 const PROBE = "riven probe";

@@ -12,17 +12,20 @@ import { partsOfRole } from "../state/constants/roleParts.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { Backlogs } from "./backlogs.ts";
 import { describeBuiltIns } from "./describeBuiltIns.ts";
+import { environmentOfLoading } from "./environment.ts";
 import type { Shutdown } from "./shutdown.ts";
 import type { WorkerDescription } from "./workerProtocol.ts";
 import { Workers, type WorkersOptions } from "./workers.ts";
 
 export interface WorkersStart
   extends
-    Omit<WorkersOptions, "backlogs" | "data" | "watch">,
+    Omit<WorkersOptions, "backlogs" | "data" | "watch" | "environment">,
     Pick<Deployment, "version" | "constants" | "frozenRoles"> {
   readonly data: DataDirectory | undefined;
   /** The application's objects in the arguments of the constructors. */
   readonly given: readonly Part[];
+  /** This thread may have no loader, so it compares only the constants that are exported. */
+  readonly isUnbound?: boolean;
   /** Gets the description of the first worker, once all agree. */
   readonly onOpen?: (description: WorkerDescription) => void;
 }
@@ -42,11 +45,14 @@ export function countThreads(threads: number | true = true): number {
 
 /** @param connect Creates the main thread's end of the links, before any worker sends. */
 export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
-  { version, constants, frozenRoles, data, given, onOpen, ...options }: WorkersStart,
+  { version, constants, frozenRoles, data, given, onOpen, isUnbound, ...options }: WorkersStart,
   connect: (workers: Workers, backlogs: Backlogs) => End,
 ): Promise<End> {
   // The workers load the modules anew, so they would miss `LIMITS.perUser = 5` here, or a replaced method.
-  const copies = constants.map((constant) => ({ constant, ...findCallersCopy(constant) }));
+  const copies = constants
+    .filter(({ beside }) => beside === undefined || !isUnbound)
+    .map((constant) => ({ constant, ...findCallersCopy(constant) }));
+  const environment = environmentOfLoading(options.system.name, { constants, frozenRoles });
   const ownValues = copies.flatMap(({ constant, value }) => digestsOfConstant(constant, value));
   const watch = new ChangeWatch([
     ...frozenRoles.flatMap(partsOfRole),
@@ -54,7 +60,7 @@ export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
     ...copies.flatMap((copy) => copy.parts),
   ]);
   const backlogs = new Backlogs(options.count + 1);
-  const workers = new Workers({ ...options, watch, data: data?.path, backlogs: backlogs.memory });
+  const workers = new Workers({ ...options, watch, environment, data: data?.path, backlogs: backlogs.memory });
   let end: End | undefined;
   try {
     end = connect(workers, backlogs);

@@ -14,6 +14,7 @@ import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { forwardOutput } from "./consoleOutput.ts";
 import { PureSampler } from "./pureAudit.ts";
+import { endReplay } from "./replayEnvironment.ts";
 import { cacheStacks } from "./stackCache.ts";
 import type { Answers, CommonData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
@@ -30,6 +31,7 @@ export class WorkerControl<System extends CommonData> {
 
   constructor() {
     takeThread("worker");
+    endReplay();
     cacheStacks();
     ambient.auditPure = new PureSampler({
       send: (sample) => this.#report({ kind: "sample", sample }),

@@ -36,6 +36,8 @@ export interface WorkerSetup<System extends CommonData = CommonData> {
   readonly system: System;
   /** The directory for durable state, which the main thread has locked. */
   readonly data: string | undefined;
+  /** The `process.env` that the modules see while they load. */
+  readonly environment: NodeJS.ProcessEnv;
   readonly thread: number;
   /** The option of that name. A service that is not partitioned has one worker, and computes ahead on this many. */
   readonly threads: number;

@@ -13,15 +13,16 @@ import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
 import { PureAuditor } from "./pureAudit.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
-export interface WorkersOptions extends Pick<WorkerSetup, "system" | "threads" | "data" | "backlogs" | "causes"> {
+export interface WorkersOptions extends Pick<
+  WorkerSetup,
+  "system" | "threads" | "data" | "backlogs" | "causes" | "environment"
+> {
   /** The module that each worker runs, or its path. */
   readonly program: string | ProgramInMemory;
   readonly count: number;
   readonly log: Log;
   /** Watches the application's copies of the classes and constants. */
   readonly watch: ChangeWatch;
-  /** The threads see the application's later changes to `process.env`. */
-  readonly sharesEnvironment?: boolean;
 }
 
 type Done = (answer: Answers[WorkerCommand]) => void;
@@ -49,7 +50,7 @@ export class Workers {
   #ending: Promise<unknown> | undefined;
   #holds = 0;
 
-  constructor({ program, count, log, watch, sharesEnvironment = false, ...shared }: WorkersOptions) {
+  constructor({ program, count, log, watch, ...shared }: WorkersOptions) {
     const mesh = connectAll(count + 1);
     const { promise, resolve: onFailed } = Promise.withResolvers<Error>();
     this.name = shared.system.name;
@@ -66,7 +67,7 @@ export class Workers {
       const activity = new Activity(`Thread ${String(thread + 1)} of ${shared.system.name}`);
       const { port1: reports, port2 } = new MessageChannel();
       const setup: WorkerSetup = { ...shared, thread, ports, reports: port2, activity: activity.memory };
-      const worker = startWorker(program, setup, sharesEnvironment);
+      const worker = startWorker(program, setup);
       const waiting: Done[] = [];
       const printed = new Backlogs(count + 1, shared.backlogs).consoleOf(thread);
       const onReport = (report: WorkerReport): void => {
@@ -163,13 +164,13 @@ function connectAll(threads: number): readonly (readonly (MessagePort | undefine
   return mesh;
 }
 
-function startWorker(program: string | ProgramInMemory, setup: WorkerSetup, sharesEnvironment: boolean): Worker {
+function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Worker {
   const entry = typeof program === "string" ? program : loaderOfProgram();
   return new Worker(entry, {
     workerData: { riven: setup, program },
     transferList: [setup.reports, ...setup.ports.filter((port) => port !== undefined)],
     // The program is compiled and bound, so a worker needs none of the main thread's loaders.
     execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
-    env: environmentOfThread(sharesEnvironment),
+    env: environmentOfThread(),
   });
 }

@@ -20,7 +20,7 @@ import { holdDirectory } from "./holdDirectory.ts";
 export async function startPlain(start: ServiceStart, service: PlainService): Promise<StartedService> {
   const description = describePlain(service);
   const { role, name, id, ports, log, threads, program } = start;
-  const { version, packing } = description;
+  const { version, packing, constants } = description;
   requireFactories(service.ports, ports);
   const [address, shared] = [{ role: name, id }, new SharedPorts(ports, log)];
   const objects = keepObjects(start, { ...service, state: service.state, packing }, (port) =>
@@ -31,25 +31,11 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
   const options = { description, address, application, log };
   const count = service.isWhole === true ? 1 : threads;
   const system: PlainData = { name, configuration, reshaped: reshapedIn(configuration) };
-  // This thread has no loader, so it compares only the constants that are exported.
-  const constants = description.constants.filter(({ beside }) => beside === undefined);
   await findEmptyContext();
   const data = await holdDirectory(start, description);
   const given = partsOfArguments(start.args ?? [], service.parameters, service.unusedArguments);
-  const sharesEnvironment = service.readsEnvironment === true;
-  const settings = {
-    sharesEnvironment,
-    program,
-    count,
-    threads,
-    log,
-    system,
-    data,
-    version,
-    constants,
-    given,
-    frozenRoles: [{ role }],
-  };
+  const code = { program, version, constants, frozenRoles: [{ role }], isUnbound: true };
+  const settings = { ...code, count, threads, log, system, data, given };
   const onOpen = ({ keySettings }: WorkerDescription): void => description.keyInputs.receive(keySettings, log);
   let end: ApplicationEnd;
   try {

@@ -8,6 +8,7 @@ import { attachedBuilds } from "../../../runtime/embedded/attachBuild.ts";
 import { prepareProgram } from "../../../runtime/threads/workerProgram.ts";
 import services from "./bank/rewritten/service.ts";
 import { Tickets } from "./bank/services.ts";
+import { Rates } from "./loading/rates.ts";
 
 const log = (): void => undefined;
 const folder = mkdtempSync(join(os.tmpdir(), "riven-environment-"));
@@ -56,4 +57,34 @@ it("runs a bundled program without a temporary directory", async () => {
   attachedBuilds.set(Tickets, { services, program: gzipSync(readFileSync(module as string)).toString("base64") });
   jest.spyOn(os, "tmpdir").mockReturnValue(join(folder, "absent"));
   expect(await takeTicket()).toBe(1);
+});
+
+describe("after the import of a service", () => {
+  const { env } = process;
+  afterEach(() => void (process.env = env));
+
+  it("gives a new variable to its constructor and its calls, but not to its constants", async () => {
+    env["RIVEN_TEST_RATE"] = "2";
+    const rates = await service(Rates, { threads: 2, log });
+    expect([await rates.read(), new Rates().read()]).toEqual([
+      [1, "2", "2"],
+      [1, "2", "2"],
+    ]);
+    await stop(rates);
+  });
+
+  it("loads a hosted service without a new variable too", async () => {
+    env["FIRST_TICKET"] = "100";
+    expect(await takeTicket().finally(() => delete env["FIRST_TICKET"])).toBe(1);
+  });
+
+  it("refuses a new time zone", async () => {
+    process.env = { ...env, TZ: "Asia/Kathmandu" };
+    await expect(service(Rates, { threads: 1, log })).rejects.toThrow(/changed the time zone .* for RATE of/);
+  });
+
+  it("refuses a new directory", async () => {
+    jest.spyOn(process, "cwd").mockReturnValue(join(process.cwd(), "test"));
+    await expect(service(Rates, { threads: 1, log })).rejects.toThrow("changed the directory");
+  });
 });

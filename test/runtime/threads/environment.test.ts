@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { pathToFileURL } from "node:url";
 
 /** Prints what a thread sees of a variable that is set before its start, and again afterwards. */
-function seenByThread(isShared: boolean, before = ""): string {
+function seenByThread(before = ""): string {
   const script = `
     import { once } from "node:events";
     import { Worker } from "node:worker_threads";
@@ -11,20 +11,20 @@ function seenByThread(isShared: boolean, before = ""): string {
     process.env.MODE = "early";
     const names = Reflect.ownKeys(process.env).join();
     const answer = "const { parentPort: port } = require('node:worker_threads'); port.once('message', () => port.postMessage(process.env.MODE));";
-    const worker = new Worker(answer, { eval: true, execArgv: [], env: environmentOfThread(${String(isShared)}) });
+    const worker = new Worker(answer, { eval: true, execArgv: [], env: environmentOfThread() });
     process.env.MODE = "late";
     worker.postMessage(0);
     console.log(...(await once(worker, "message")), names === Reflect.ownKeys(process.env).join());`;
-  return execFileSync(process.execPath, ["--no-warnings", "--input-type=module"], {
+  return execFileSync(process.execPath, ["--no-warnings", "--import=tsx", "--input-type=module"], {
     input: script,
     encoding: "utf8",
   }).trim();
 }
 
-it("shows a thread the application's later changes only if its calls read the environment", () => {
-  expect([seenByThread(true), seenByThread(false)]).toEqual(["late true", "early true"]);
+it("shows a thread the application's later changes", () => {
+  expect(seenByThread()).toBe("late true");
 });
 
 it("gives a thread a copy of an environment that a test runner has replaced", () => {
-  expect(seenByThread(true, "process.env = { ...process.env };")).toBe("early true");
+  expect(seenByThread("process.env = { ...process.env };")).toBe("early true");
 });

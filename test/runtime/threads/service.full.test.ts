@@ -187,12 +187,6 @@ describe("a service does not start", () => {
     );
   });
 
-  it("if the environment has changed since the application read a setting", async () => {
-    process.env["FIRST_TICKET"] = "100";
-    const failure = await failureOf(openTickets()).finally(() => delete process.env["FIRST_TICKET"]);
-    expect(String(failure)).toContain("The threads of Tickets differ in FIRST_TICKET of");
-  });
-
   it("for a subclass without a decorator of its own", async () => {
     class Branch extends Bank {}
     await expect(service(Branch, { data, log })).rejects.toThrow("Branch extends the service Bank, but is none itself");

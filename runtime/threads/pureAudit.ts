@@ -91,12 +91,16 @@ export class PureSampler {
       schedule.confirm(outcome !== undefined && ("error" in computed || computed.value));
       if (verdict === SUFFICES) schedule.endEarlyAudits();
       if (verdict !== DIFFERS) return deliver(computed);
+      // The application's stack is smaller, and a function may catch its overflow.
+      const conclude = (cramped: Outcome): unknown =>
+        describe(cramped) === outcome ? this.#end(site) : deliver(computed);
       return settle(
         () => recompute(pure, operands),
         (again) => {
-          if (describe(again) === outcome) this.#end(site);
-          this.#giveUp(pure, site);
-          return deliver(computed);
+          if (describe(again) !== outcome) this.#giveUp(pure, site);
+          return this.#audited.has(pure.declared)
+            ? settle(() => withSmallStack(() => recompute(pure, operands)), conclude)
+            : deliver(computed);
         },
       );
     });
@@ -112,9 +116,10 @@ export class PureSampler {
   /** Never returns. The author's code could catch an exception, and go on with a default. */
   #end(site: PureSite): void {
     this.#link.fail(
-      `${nameOf(site)} gives another result on a worker thread than on the application's. Each thread has its own copy ` +
-        "of a package, so configure it at the top of the class's module, or of one that it imports. A pure function " +
-        "may depend on nothing else that the application changes.",
+      `${nameOf(site)} gives another result on a worker thread than on the application's, so it depends on something ` +
+        "of which each thread has its own copy. If the application configures a package, do that at the top of the " +
+        "class's module. If the function passes one object to every call of a package, create that for each call. " +
+        "If the service changes a part of a result, such as a default, change a copy.",
     );
     Atomics.wait(new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)), 0, 0);
   }
@@ -160,17 +165,20 @@ function pause(audited: Audited, begun: number): void {
 
 /** Passes on the outcome of a function, and waits for it if it is a promise. */
 function settle(compute: () => unknown, use: (outcome: Outcome) => unknown): unknown {
-  let value: unknown;
-  try {
-    value = compute();
-  } catch (error) {
-    return use({ error });
-  }
-  if (!isPromise(value)) return use({ value });
-  return value.then(
+  const outcome = attempt(compute);
+  if ("error" in outcome || !isPromise(outcome.value)) return use(outcome);
+  return outcome.value.then(
     (later) => use({ value: later }),
     (error: unknown) => use({ error }),
   );
+}
+
+function attempt(compute: () => unknown): Outcome {
+  try {
+    return { value: compute() };
+  } catch (error) {
+    return { error };
+  }
 }
 
 function deliver(outcome: Outcome): unknown {
@@ -180,11 +188,30 @@ function deliver(outcome: Outcome): unknown {
 
 /** The text of an error may name a path or a variable, which differ between the two programs. */
 function describe(outcome: Outcome): string | undefined {
-  if ("error" in outcome) return "throws";
+  if ("error" in outcome) return isOverflow(outcome.error) ? undefined : "throws";
   const objects = new Set<object>();
   const text = describeValues([outcome.value], objects);
   // A worker's constants are frozen, and the application's are not.
   return text !== undefined && (objects.size === 0 || hasExactCopy(outcome.value, text, objects)) ? text : undefined;
+}
+
+function isOverflow(error: unknown): boolean {
+  return error instanceof RangeError && error.message === "Maximum call stack size exceeded";
+}
+
+/** Leaves a function an eighth of a worker's stack, which is about half of the application's. */
+function withSmallStack(compute: () => unknown): unknown {
+  let [deepest, outcome]: [number, Outcome] = [0, { value: undefined }];
+  const descend = (depth: number): void => {
+    try {
+      descend((deepest = depth + 1));
+    } catch {
+      // This is the end of the stack.
+    }
+    if (depth === Math.floor((deepest * 7) / 8)) outcome = attempt(compute);
+  };
+  descend(0);
+  return deliver(outcome);
 }
 
 function recompute({ body }: DeclaredPure, operands: EncodedOperands): unknown {

@@ -62,3 +62,11 @@ it("blames no package for a function whose results differ on one thread too", as
   expect(new Set(salts).size).toBe(3);
   expect(lines.filter((line) => line.includes("cannot audit the pure function salt"))).toHaveLength(1);
 });
+
+it("goes on after a sample for which only the application's stack is too small", async () => {
+  const surveys = await service(Surveys, { ...options, threads: 1 });
+  const depth = 25_000;
+  expect(await surveys.measure("[".repeat(depth) + "]".repeat(depth))).toEqual([depth, depth]);
+  await stop(surveys);
+  expect(lines.filter((line) => line.includes("audit"))).toEqual([]);
+});

@@ -17,14 +17,8 @@ import type { ServiceFacts } from "./facts.ts";
 import { constantCaptures } from "./hiddenConstants.ts";
 import { encloses } from "./keys/uses.ts";
 import { accessedName, PointsTo } from "./pointsTo/evaluate.ts";
-import { cellOf, ELEMENTS, reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
+import { reachableFrom, type AbstractObject, type SideEffect } from "./pointsTo/heap.ts";
 import { exportOf, nameOfVariable, type TopLevels, type Variable } from "./topLevel.ts";
-
-export interface ApplicationWrite {
-  readonly diagnostic: Diagnostic;
-  /** The write names the variable, and changes a part that calls use. */
-  readonly isCertain: boolean;
-}
 
 /**
  * Lists the application's modules after whose edit the search must be repeated. The runtime watches an exported object,
@@ -54,6 +48,8 @@ interface Enclosed {
   readonly objects: ReadonlySet<AbstractObject>;
   /** The writes that create them. */
   readonly building: readonly SideEffect[];
+  /** The only phase that creates them. */
+  readonly phase?: string;
 }
 
 /** Lists the values in the memos of modules, and those of closures. */
@@ -88,7 +84,7 @@ function importersOfVariables(
   return importersOf(service.open, paths).filter((path) => !loaded.has(path) && !path.includes("/rewritten/"));
 }
 
-export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLevels): readonly ApplicationWrite[] {
+export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLevels): readonly Diagnostic[] {
   const { open, modules, role } = facts.service;
   const exposed = compared.filter((variable) => isExposed(variable, facts));
   const enclosed = listEnclosed(facts);
@@ -122,46 +118,31 @@ export function findApplicationWrites(facts: ServiceFacts, { compared }: TopLeve
     .flat()
     .filter((effect) => effect.phase === "outside" && !fills.has(placeOf(effect)));
 
-  const report = (name: string, { node }: SideEffect): Diagnostic =>
-    createDiagnostic(
-      "RVN108",
-      `the application changes \`${name}\`, which \`${role.name}\` reads`,
-      spanOf(node, open.root),
-      {
-        label: "this changes only the application's copy",
-        scenario: ["each thread loads the module by itself, and keeps the first value."],
-        help: "pass the value to the service, in `args` or in a call. Or change it only while a module that the service imports is loading.",
-      },
-    );
-
-  const ofEnclosed = enclosed.flatMap(({ declaration, objects, building }): readonly ApplicationWrite[] => {
-    const [places, known] = [new Set([...objects].map(placeOf)), new Set(building.map(placeOf))];
-    const write = effects
-      .filter((effect) => effect.kind === "write" && !known.has(placeOf(effect)))
-      .find((effect) => [...effect.objects].some((object) => places.has(placeOf(object))));
-    return write === undefined ? [] : [{ diagnostic: report(nameOfVariable(declaration), write), isCertain: false }];
-  });
-  const ofConstants = exposed.flatMap(({ declaration, name }): readonly ApplicationWrite[] => {
-    const file = program.getSourceFile(declaration.getSourceFile().fileName);
-    const twin =
-      file &&
-      nodesIn(file).find(
-        ({ kind, pos, end }) => kind === declaration.kind && pos === declaration.pos && end === declaration.end,
-      );
-    if (file === undefined || twin === undefined) return [];
-    const objects = reachableFrom(cellOf(scopes.moduleFrame(file), twin).values);
-    const writes = effects.filter(({ kind, variable, objects: written }) =>
+  const ofConstants = exposed.map(({ declaration, objects }) => ({
+    declaration,
+    objects,
+    building: [],
+    phase: "load",
+  }));
+  return [...ofConstants, ...enclosed].flatMap(({ declaration, objects, building, phase }: Enclosed) => {
+    // The objects belong to two analyses, and so are matched by their places. All threads share the environment.
+    const places = new Set([...objects].filter(({ name }) => name !== "process.env").map(placeOf));
+    const known = new Set(building.map(placeOf));
+    const isWritten = (object: AbstractObject): boolean =>
+      places.has(placeOf(object)) && object.phase === (phase ?? object.phase);
+    const write = effects.find(({ kind, node, variable = node, objects: written }) =>
       kind === "assign"
-        ? variable === twin
-        : kind === "write" && [...written].some((object) => object.phase === "load" && objects.has(object)),
+        ? placeOf({ node: variable }) === placeOf({ node: declaration })
+        : kind === "write" && !known.has(placeOf({ node })) && written.values().some(isWritten),
     );
-    const certain = writes.find(
-      (write) => scopes.isPathFrom(write.node, twin) && (write.kind === "assign" || isSeen(write, facts)),
-    );
-    const write = certain ?? writes[0];
-    return write === undefined ? [] : [{ diagnostic: report(name, write), isCertain: certain !== undefined }];
+    if (write === undefined) return [];
+    const message = `the application changes \`${nameOfVariable(declaration)}\`, which \`${role.name}\` reads`;
+    return createDiagnostic("RVN108", message, spanOf(write.node, open.root), {
+      label: "this changes only the application's copy",
+      scenario: ["each thread loads the module by itself, and keeps the first value."],
+      help: "pass the value to the service, in `args` or in a call. Or change it only while a module that the service imports is loading.",
+    });
   });
-  return [...ofConstants, ...ofEnclosed];
 }
 
 /** Tests whether an export could lead to a write, because opening the application takes time. */
@@ -179,16 +160,4 @@ function mentionsOutside({ declaration, name }: Variable, { service }: ServiceFa
     const member = ts.findAncestor(node, (outer) => service.classes.some((owner) => owner === outer.parent));
     return member === undefined || isStatic(member);
   });
-}
-
-/** Tests whether a call uses what a write changes. The objects belong to two analyses, and so are matched by their places. */
-function isSeen({ name, objects }: SideEffect, facts: ServiceFacts): boolean {
-  const places = new Set([...objects].map(placeOf));
-  const readsOther = (node: ts.Node): boolean => {
-    const read = isAccess(node.parent) && node.parent.expression === node ? accessedName(node.parent) : undefined;
-    return ![read, name].includes(undefined) && name !== ELEMENTS && read !== name;
-  };
-  return [...facts.pointsTo.heap.values].some(
-    ([node, values]) => !readsOther(node) && [...values].some((value) => places.has(placeOf(value))),
-  );
 }

@@ -18,8 +18,8 @@ import { reachableFrom, type SideEffect } from "./pointsTo/heap.ts";
 
 export function loadsAlike(facts: ServiceFacts): boolean {
   const inputs = (["draw", "clock", "foreign"] as const).flatMap((kind) => facts.effects(kind, "load"));
-  // All threads start with one environment.
-  return inputs.every(({ name }) => name === "process.env");
+  // All threads load in the application's environment and directory.
+  return inputs.every(({ name }) => name === "process.env" || name === "process.cwd");
 }
 
 /** Lists the uses of closures' variables that are equal on all threads, and stay so. */

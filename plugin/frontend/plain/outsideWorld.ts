@@ -1,11 +1,15 @@
 /** Checks what the service does to the world outside its state: code that is not read, handles, events and sinks. */
 import { ts } from "ts-morph";
-import { distinctBy } from "../../model/lists.ts";
+import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isAccess } from "../desugar/nodes.ts";
+import { builtInNameOf } from "../syntax/builtInName.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isErrorType } from "../syntax/plainData.ts";
 import { isAssigned } from "../syntax/references.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
 import { isCallableType, isScalar, membersOf } from "../types/typeKinds.ts";
+import { adviseOn } from "./adviseOn.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { encloses, takesAtMost, UseSearch } from "./keys/uses.ts";
 import { accessedName } from "./pointsTo/evaluate.ts";
@@ -25,20 +29,6 @@ function isReadOfEnvironment({ name, node }: SideEffect): boolean {
   if (ts.isVariableDeclaration(parent)) return ts.isObjectBindingPattern(parent.name);
   const isLookUp = isAccess(parent) && parent.expression === node;
   return isLookUp && !isAssigned(parent) && !ts.isDeleteExpression(parent.parent);
-}
-
-/** Tests whether the threads need the application's `process.env` itself, and not a copy from their start. */
-export function readsEnvironment(facts: ServiceFacts): boolean {
-  const { checker } = facts.service.open;
-  const isEnvironment = ({ name }: { readonly name?: string | undefined }): boolean => name === "process.env";
-  // The object also stands for the texts that were read from it, so only its type tells an alias such as `env`.
-  const isAlias = (node: ts.Node, values: ReadonlySet<AbstractObject>): boolean =>
-    [...values].some(isEnvironment) && checker.getTypeAtLocation(node).getStringIndexType() !== undefined;
-  return (
-    facts.effects("foreign", "call").some(isEnvironment) ||
-    [...facts.pointsTo.heap.values].some(([node, values]) => isAlias(node, values)) ||
-    facts.effects("name", "pure").some(({ node, objects }) => isAlias(node, objects))
-  );
 }
 
 /** Lists the uses of packages, of native I/O and of whatever else has no model. */
@@ -79,18 +69,36 @@ export function foreignUses(facts: ServiceFacts, { forwarded, opaque }: TopLevel
   }));
 }
 
+/** Finds the uses of an `AsyncLocalStorage`, which no promise makes right. */
+export function findContextUses(facts: ServiceFacts): readonly Diagnostic[] {
+  const { checker, root } = facts.service.open;
+  const isOfStorage = ({ node }: SideEffect): boolean =>
+    ts.isCallExpression(node) &&
+    builtInNameOf(checker.getResolvedSignature(node)?.declaration) ===
+      "async_hooks:.AsyncLocalStorage.prototype.getStore";
+  const use = facts.effects("foreign", "construct", "call", "pure").find(isOfStorage);
+  if (use === undefined) return [];
+  const details = {
+    label: "a thread does not have the caller's context",
+    help: "read the store in the application, and pass the value as an argument.",
+  };
+  return [createDiagnostic("RVN108", "a service cannot read an `AsyncLocalStorage`", spanOf(use.node, root), details)];
+}
+
 /** Lists what `isolated` covers, or reports it if the service makes no such promise. */
 export function checkPromise(facts: ServiceFacts, unread: readonly Unread[], refusals: Refusals): readonly string[] {
   const { options, role } = facts.service;
-  const all = distinctBy(unread, ({ what }) => what);
-  const [field] = facts.holders.get("")?.fields.keys() ?? [];
-  const names = all.map(({ what }) => what);
+  const names = [...new Set(unread.map(({ what }) => what))];
+  // No promise makes the use of a context right.
+  if (options.has("isolated") || unread[0] === undefined || findContextUses(facts).length > 0) return names;
   const list = new Intl.ListFormat("en-GB").format(names);
-  if (!options.has("isolated") && all[0] !== undefined)
-    refusals.report(all, "RVN315", `\`${role.name}\` uses ${list}, which Riven does not follow`, all[0].node, {
-      label: "through this, one key could affect another",
-      help: `wrap a function of its arguments in \`pure\`, or a logger in \`sink\`; or pass the object as an argument, so that it stays with the application. If no key affects another through it, and the application affects none, promise that with \`isolated: [${field === undefined ? "" : `"${field}"`}]\`.`,
-    });
+  refusals.report(unread, "RVN315", `\`${role.name}\` uses ${list}, which Riven does not follow`, unread[0].node, {
+    label: "through this, one key could affect another",
+    ...adviseOn(
+      facts,
+      unread.map(({ node }) => node),
+    ),
+  });
   return names;
 }
 

@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import type { PlainMethod, PlainService } from "../../../decorators/plainService.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ModuleExport, ProofOutcome } from "../../model/plainVerdict.ts";
+import { isSameSpan } from "../../model/span.ts";
 import type { OpenProject } from "../project/project.ts";
 import { isolatedFields } from "../read/readIsolated.ts";
 import { portName } from "../read/readPorts.ts";
@@ -12,7 +13,7 @@ import { memberType } from "../types/ownClasses.ts";
 import { findApplicationWrites, listSearched } from "./applicationWrites.ts";
 import { listUnkeyedMemos } from "./caches/caches.ts";
 import { describeConstructor, findChangedSettings } from "./constructorInputs.ts";
-import { findCopiedState, everyCopyAsState } from "./copiedState.ts";
+import { findCopiedState } from "./copiedState.ts";
 import { reportEntity } from "./entity.ts";
 import { errorClassesOf } from "./errorClasses.ts";
 import { checkEvents } from "./events.ts";
@@ -20,7 +21,7 @@ import { ServiceFacts, type ServiceParameters } from "./facts.ts";
 import { checkHandleCalls } from "./handleCalls.ts";
 import { describeHiddenWrite } from "./hiddenState.ts";
 import { MethodRoutes } from "./keys/routes.ts";
-import { checkEffects, checkPromise, foreignUses, readsEnvironment } from "./outsideWorld.ts";
+import { checkEffects, checkPromise, findContextUses, foreignUses } from "./outsideWorld.ts";
 import { findImpureCalls } from "./pureCalls.ts";
 import { findReceivedWrites } from "./receivedWrites.ts";
 import { Refusals } from "./refusals.ts";
@@ -32,7 +33,13 @@ import {
   type HostedFeature,
   type ServiceClass,
 } from "./serviceClass.ts";
-import { changedFields, checkModules, checkWeakTables, reportChangedFields } from "./sharedState.ts";
+import {
+  changedFields,
+  checkModules,
+  checkPackageDefaults,
+  checkWeakTables,
+  reportChangedFields,
+} from "./sharedState.ts";
 import { ServiceSignatures } from "./signatures.ts";
 import { exportOf, TopLevels } from "./topLevel.ts";
 
@@ -52,12 +59,24 @@ export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdic
     ? ofProject
     : new ServiceFacts(service, parameters, (file) => service.classes.some((owner) => owner.getSourceFile() === file));
   const subject = { facts, parameters, signatures, refusals };
-  if (hostedBecause !== undefined) return checkHosted(subject, hostedBecause);
-  if (facts.isComplete && (facts === ofProject || service.options.has("isolated"))) return prove(subject);
-  if (facts.isComplete) checkPromise(facts, foreignUses(facts, new TopLevels(facts, signatures, refusals)), refusals);
-  return refusals.diagnostics.length > 0
-    ? { kind: "refused", diagnostics: refusals.diagnostics, errors: [] }
-    : refuseUnhosted(service, [{ node: service.node.name ?? service.node, what: "so much code" }]);
+  if (!facts.isComplete) {
+    refusals.report(
+      service,
+      "RVN315",
+      `the module of \`${role.name}\` is too large to check`,
+      service.node.name ?? service.node,
+      {
+        label: "Riven cannot tell what its calls change",
+        help: "move the code that the methods call into other modules, and declare `isolated`.",
+      },
+    );
+    return { kind: "refused", diagnostics: [], errors: refusals.diagnostics };
+  }
+  if (facts !== ofProject && !service.options.has("isolated")) {
+    checkPromise(facts, foreignUses(facts, new TopLevels(facts, signatures, refusals)), refusals);
+    if (refusals.diagnostics.length > 0) return { kind: "refused", diagnostics: refusals.diagnostics, errors: [] };
+  }
+  return hostedBecause === undefined ? prove(subject) : checkHosted(subject, hostedBecause);
 }
 
 interface ProofSubject {
@@ -69,8 +88,6 @@ interface ProofSubject {
 
 /** The abstract interpreter checks the keys of a hosted service, and knows nothing of its threads. */
 function checkHosted({ facts, parameters, signatures }: ProofSubject, reason: string): PlainVerdict {
-  if (!facts.isComplete)
-    return { kind: "ineligible", reason, state: everyCopyAsState(facts.service, parameters), errors: [] };
   const state = findCopiedState(facts, parameters);
   const errors = findErrors(facts, parameters);
   const sent = findSentExports(facts, signatures);
@@ -85,13 +102,13 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
   const sent = findSentExports(facts, signatures);
   facts.leaveUnkeyed(listUnkeyedMemos(facts));
   const topLevels = new TopLevels(facts, signatures, refusals);
-  const writes = findApplicationWrites(facts, topLevels);
-  const errors = [...atBoundary, ...writes.filter(({ isCertain }) => isCertain).map(({ diagnostic }) => diagnostic)];
-  const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({
-    kind: "refused",
-    diagnostics,
-    errors,
-  });
+  const inModules = checkModules(facts, topLevels, refusals);
+  // An application that also uses the plain class would repeat the writes of its methods.
+  const writes = findApplicationWrites(facts, topLevels).filter(
+    (write) => !refusals.diagnostics.some(({ span }) => isSameSpan(span, write.span)),
+  );
+  const errors = [...atBoundary, ...writes];
+  const refuse = (diagnostics: readonly Diagnostic[]): PlainVerdict => ({ kind: "refused", diagnostics, errors });
   const foreign = foreignUses(facts, topLevels);
   const ports = portsOf(facts);
   const ofRoles = [
@@ -102,7 +119,7 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
 
   const { isWhole } = service;
   const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
-  const unread = [...foreign, ...checkModules(facts, topLevels, refusals)];
+  const unread = [...foreign, ...inModules];
   const base =
     service.foreignBase !== undefined && !isEmitter(service.foreignBase, open.checker)
       ? service.foreignBase
@@ -119,6 +136,7 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
   const routes = isWhole ? undefined : new MethodRoutes(facts, parameters, signatures, refusals);
   if (isWhole) checkPredictors(facts, refusals);
   const methods = describeMethods(facts, parameters, routes, signatures);
+  if (!isWhole) checkPackageDefaults(facts, refusals);
   checkWeakTables(facts, methods, refusals);
   const ofConstructor = describeConstructor(facts, parameters, refusals);
   checkEffects(facts, signatures, refusals);
@@ -133,17 +151,12 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
         help: "name a Map, a Set or a record of the class.",
       },
     );
-  const diagnostics = [
-    ...refusals.diagnostics,
-    ...sent.errors,
-    ...writes.filter(({ isCertain }) => !isCertain).map(({ diagnostic }) => diagnostic),
-  ];
+  const diagnostics = [...refusals.diagnostics, ...sent.errors];
   if (diagnostics.length > 0) return refuse(diagnostics);
 
   const proved: PlainService<ModuleExport> = {
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },
     ...(isWhole && { isWhole }),
-    ...(readsEnvironment(facts) && { readsEnvironment: true }),
     keyed: isWhole ? [] : [...facts.keyed.keys()],
     ...routes?.describeKeys(),
     parameters: parameters.ofConstructor.map(({ described }) => described),
@@ -185,6 +198,7 @@ function findErrors(facts: ServiceFacts, parameters: ServiceParameters): readonl
     ...checkEvents(facts),
     ...findReceivedWrites(facts, parameters),
     ...findImpureCalls(facts),
+    ...findContextUses(facts),
     ...findChangedSettings(facts, parameters),
   ];
 }

@@ -8,8 +8,10 @@ import { isAccess } from "../desugar/nodes.ts";
 import { describeSharing, findSharing, type SharedDefault } from "../sharedDefaults.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { nodesIn } from "../syntax/walk.ts";
+import { isScalar } from "../types/typeKinds.ts";
 import { cachesOf } from "./caches/caches.ts";
 import { describeCache } from "./caches/describeCache.ts";
+import { receiverOf } from "./caches/holders.ts";
 import type { ServiceFacts } from "./facts.ts";
 import { constantCaptures } from "./hiddenConstants.ts";
 import { describeHiddenWrite } from "./hiddenState.ts";
@@ -78,9 +80,13 @@ export function reportChangedFields(
         : "keep it in the entry of each key, in a Map that begins empty. If it concerns all keys, keep it in the application, and emit events or pass it as an argument. Wrap a logger in `sink`.",
       ...(declaration && describeCache(facts, declaration, node)),
       ...describeHiddenWrite(facts, node),
+      ...(facts.fieldValues(name).some(({ kind }) => kind === "foreign") && { help: HOLDS_PACKAGE }),
     });
   }
 }
+
+const HOLDS_PACKAGE =
+  "if this object only computes, create it at the top of the module, and call it in a function that `pure` wraps. Wrap a logger in `sink`. Pass a client or a pool as a handle.";
 
 /** Reports the changes of a default at the expressions that have shared the changed objects, if there are any. */
 function reportSharing(
@@ -137,10 +143,13 @@ export function checkModules(
   );
   const hidden = reachableFrom([...instances, ...captures.flatMap(({ objects }) => [...objects])]);
   const unread: Unread[] = [
-    ...[...opaque].map(({ name, mentions, declaration }) => ({
-      what: `the module's object \`${name}\``,
-      node: mentions[0]?.node ?? declaration,
-    })),
+    ...[...opaque].flatMap(({ name, mentions, declaration }) => {
+      const nodes = mentions.filter(({ phase }) => phase !== "pure").map(({ node }) => node);
+      return (nodes.length > 0 ? nodes : [declaration]).map((node) => ({
+        what: `the module's object \`${name}\``,
+        node,
+      }));
+    }),
     ...captures.map(({ node, variable = node }) => ({
       what: `the module's closure over \`${nameOfVariable(variable)}\``,
       node,
@@ -158,10 +167,7 @@ export function checkModules(
   const isFrozen = ({ kind, name }: AbstractObject, holder: Variable): boolean =>
     (kind === "object" || name === "Array") && frozen.includes(holder);
   const isExplained = new Map<Variable, boolean>();
-  // The author's word covers what only `pure` functions use.
-  const isOnlyInPure = ({ mentions }: Variable): boolean =>
-    mentions.length > 0 && mentions.every(({ phase }) => phase === "pure");
-  const outsidePure = variables.filter((variable) => !isOnlyInPure(variable));
+  const outsidePure = variables.filter(({ isOnlyInPure }) => !isOnlyInPure);
   for (const phase of ["call", "construct", "outside", "pure"] as const) {
     const isByCall = phase !== "outside";
     const named = phase === "pure" ? outsidePure : variables;
@@ -187,8 +193,14 @@ export function checkModules(
           continue;
         const holder = named.find((variable) => variable.objects.has(object));
         if (holder === undefined) {
-          if (isByCall && ![phase, object.phase].includes("pure"))
+          if (!isByCall || [phase, object.phase].includes("pure")) continue;
+          if (object.kind !== "foreign" && object.kind !== "library")
             report(object.name ?? "an object", node, undefined, true);
+          else
+            refusals.report(object.name, "RVN108", `a call changes \`${object.name ?? ""}\``, node, {
+              label: "this changes only the copy of one thread",
+              help: "make this change in the application, in the listener of an event or in a handle.",
+            });
         } else if (
           isByCall &&
           isFrozen(object, holder) &&
@@ -200,6 +212,37 @@ export function checkModules(
       }
   }
   return unread;
+}
+
+/**
+ * Refuses a write to a package's result, if a module has given a package data of that type. After
+ * `z.object({ … }).default({ tags: [] })`, every key may get the same list.
+ */
+export function checkPackageDefaults(facts: ServiceFacts, refusals: Refusals): void {
+  const { checker, root } = facts.service.open;
+  const written = facts
+    .effects("write", "call")
+    .flatMap(({ node }) => {
+      const isAssign = ts.isCallExpression(node) && facts.libraryNameOf(node.expression) === "Object.assign";
+      return (isAssign ? node.arguments[0] : receiverOf(node)) ?? [];
+    })
+    .filter((node) => facts.valuesOf(node).some(({ kind, phase }) => kind === "foreign" && phase === "pure"));
+  if (written.length === 0) return;
+  const calls = [...facts.effects("foreign", "load"), ...facts.effects("defer", "load")].map(({ node }) => node);
+  for (const given of calls.filter(ts.isCallOrNewExpression).flatMap((call) => [...(call.arguments ?? [])])) {
+    const [type, parts] = [checker.getTypeAtLocation(given), new Set<ts.Type>()];
+    if (isScalar(type) || !isPlainData(checker, type, new Set())) continue;
+    isPlainData(checker, ts.isArrayLiteralExpression(given) ? (checker.getContextualType(given) ?? type) : type, parts);
+    const write = written.find((node) =>
+      parts.values().some((part) => checker.isTypeAssignableTo(part, checker.getTypeAtLocation(node))),
+    );
+    if (write !== undefined)
+      refusals.report(write, "RVN108", "this may change an object that a package returns to every key", write, {
+        label: "each thread would change its own",
+        related: [{ message: "the package may return this, or a part of it", span: spanOf(given, root) }],
+        help: "give the package a function that creates this value. Or return `structuredClone` of the result from the pure function.",
+      });
+  }
 }
 
 /** Refuses a method that would look for the entries of a weak collection in copies of their keys. */

@@ -28,6 +28,8 @@ export interface Variable {
   readonly values: readonly AbstractObject[];
   /** Its values, and all that they hold. */
   readonly objects: ReadonlySet<AbstractObject>;
+  /** The author's word covers what only `pure` functions use, which may be their cache. */
+  readonly isOnlyInPure: boolean;
 }
 
 /** The results that the threads can neither compare nor need to. */
@@ -65,6 +67,10 @@ export function isInstance({ kind, cells, declared }: AbstractObject): boolean {
     declared === undefined &&
     [...(cells.get(PROTOTYPE)?.values ?? [])].some(({ node }) => ts.isClassLike(node))
   );
+}
+
+function holdsOnly<T>(list: readonly T[], test: (element: T) => boolean): boolean {
+  return list.length > 0 && list.every(test);
 }
 
 function isLiteral(written: ts.Expression | undefined): boolean {
@@ -112,8 +118,13 @@ export class TopLevels {
     const isShared = (object: AbstractObject): boolean => !cachesOf(facts).weakTables.has(object);
     this.variables = [...mentions].map(([declaration, effects]) => {
       const values = facts.topLevelValues(declaration);
+      // In `parse(Schema, input)`, a generic pure function receives a package's object.
+      const isOfPackage = holdsOnly(values, ({ kind }) => kind === "foreign");
+      const isOperand = ({ parent }: ts.Node): boolean =>
+        ts.isCallExpression(parent) && holdsOnly(facts.valuesOf(parent.expression), ({ name }) => name === "pure");
       return {
         declaration,
+        isOnlyInPure: holdsOnly(effects, ({ phase, node }) => phase === "pure" || (isOfPackage && isOperand(node))),
         name: nameOfVariable(declaration),
         mentions: effects,
         values,
@@ -126,7 +137,7 @@ export class TopLevels {
   #classify(variable: Variable): void {
     const { facts } = this;
     const { checker } = facts.service.open;
-    const { declaration, mentions, values, objects } = variable;
+    const { declaration, values, objects } = variable;
     const caches = cachesOf(facts);
     const holders = this.#holdersIn(variable).filter((holder) => !caches.holders.has(holder));
     const base = ts.isClassDeclaration(declaration) ? baseOf(declaration) : undefined;
@@ -143,8 +154,7 @@ export class TopLevels {
       holders.every((holder) => isPlainData(checker, checker.getTypeAtLocation(holder), new Set()));
     const all = [...objects];
     if (all.some(({ name }) => name === "sink")) return this.#addSink(variable);
-    // The author's word covers what only a `pure` function uses, which may be its cache.
-    if (mentions.length > 0 && mentions.every(({ phase }) => phase === "pure")) {
+    if (variable.isOnlyInPure) {
       if (!isWritten("pure") && isData()) this.#addConstant(variable);
       return;
     }
@@ -183,7 +193,7 @@ export class TopLevels {
   /** Lists the variable, or the static fields of the class, whose values may differ between threads. */
   #holdersIn({ declaration, values }: Variable): readonly ts.Node[] {
     const isFixed = (held: readonly AbstractObject[]): boolean =>
-      held.length > 0 && held.every(({ kind, name = "" }) => kind === "library" || STATELESS.test(name));
+      holdsOnly(held, ({ kind, name = "" }) => kind === "library" || STATELESS.test(name));
     if (ts.isClassDeclaration(declaration)) {
       const fields = declaration.members.filter(ts.isPropertyDeclaration).filter(isStatic);
       const heldBy = ({ name }: ts.PropertyDeclaration): readonly AbstractObject[] =>

@@ -5,7 +5,7 @@
 import { ts } from "ts-morph";
 import { MUTATORS } from "../../../decorators/constants.ts";
 import type { FunctionWithBody } from "../ahead/callGraph.ts";
-import { isAccess, thisContainer, writtenBy } from "../desugar/nodes.ts";
+import { isAccess, isAssignment, thisContainer, writtenBy } from "../desugar/nodes.ts";
 import { contains } from "../syntax/contains.ts";
 import { isReference, isWrapper, unwrapped } from "../syntax/references.ts";
 import { nodesIn } from "../syntax/walk.ts";
@@ -26,6 +26,13 @@ export function changesState({ path, importer }: Origin, { entersCallees = true 
     if (entersCallees) call.enterCallees();
     return call.changesState();
   });
+}
+
+/** Tests for a class whose constructor itself keeps an argument outside its instance. */
+export function constructorChangesState({ path: [specifier = "", ...members], importer }: Origin): boolean {
+  const code = openPackage(specifier, importer);
+  const constructors = code?.exported(members.at(-1)).filter(ts.isConstructorDeclaration) ?? [];
+  return code !== undefined && constructors.some((entry) => new Call(code, entry, false).storesArgument());
 }
 
 /** The functions that one call of the application runs. Their variables end with it, and all others last. */
@@ -54,6 +61,16 @@ class Call {
   changesState(): boolean {
     const nodes = [...this.running].flatMap((running) => nodesIn(running));
     return nodes.some((node) => (this.isWrite(node) && this.isChosen(node)) || this.runsPlugin(node));
+  }
+
+  storesArgument(): boolean {
+    const isParameter = (node: ts.Node): boolean =>
+      ts.isIdentifier(node) && this.code.variableOf(node)?.parent === this.entry;
+    return nodesIn(this.entry, (node) => node === this.entry || !ts.isFunctionLike(node))
+      .filter(isAssignment)
+      .some(
+        (node) => this.isWrite(node) && !ts.isElementAccessExpression(node.left) && contains(node.right, isParameter),
+      );
   }
 
   private enter(call: ts.CallExpression): void {

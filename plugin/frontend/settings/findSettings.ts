@@ -8,6 +8,7 @@ import { hasModifier, isAccess, writtenBy } from "../desugar/nodes.ts";
 import { isReference, isWrapper } from "../syntax/references.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { childrenOf, nodesIn } from "../syntax/walk.ts";
+import { constructorChangesState } from "./changesState.ts";
 import { canConfigure, staysTraceable } from "./escapes.ts";
 import { installedWith } from "./installedWith.ts";
 import { isDropped, isSetting } from "./isSetting.ts";
@@ -122,7 +123,7 @@ function isTopLevel(node: ts.Node): boolean {
 function isAction(node: ts.Node): boolean {
   return ts.isImportDeclaration(node)
     ? node.importClause === undefined
-    : ts.isCallExpression(node) || writtenBy(node) !== undefined;
+    : ts.isCallOrNewExpression(node) || writtenBy(node) !== undefined;
 }
 
 /** Lists the nodes of some code, and of the top-level statements that declare what it names, if those are followed. */
@@ -191,8 +192,10 @@ function configuredBy(program: ts.Program, shared: Shared, node: ts.Node, isOper
   }
   const target = writtenBy(node);
   if (target !== undefined) return isAccess(target) ? sharedOrigin(program, shared, target.expression) : undefined;
-  if (!ts.isCallExpression(node)) return undefined;
+  if (!ts.isCallOrNewExpression(node)) return undefined;
   const called = sharedOrigin(program, shared, node.expression);
+  if (ts.isNewExpression(node))
+    return called && node.arguments?.[0] && constructorChangesState(called) ? called : undefined;
   return called && !isOperation(node) && isSetting(program.getTypeChecker(), node, called) ? called : undefined;
 }
 

@@ -104,6 +104,7 @@ export class PackageCode {
   /** Lists the nodes whose value a node may have. */
   private sourcesOf(node: ts.Node): readonly ts.Node[] {
     if (isWrapper(node)) return [node.expression];
+    if (ts.isClassLike(node)) return node.members.filter(ts.isConstructorDeclaration);
     if (ts.isConditionalExpression(node)) return [node.whenTrue, node.whenFalse];
     if (ts.isBinaryExpression(node)) {
       const { kind } = node.operatorToken;

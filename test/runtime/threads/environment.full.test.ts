@@ -73,7 +73,7 @@ describe("after the import of a service", () => {
     await stop(rates);
   });
 
-  it("loads a hosted service without a new variable too", async () => {
+  it("keeps the value of an exported constant too", async () => {
     env["FIRST_TICKET"] = "100";
     expect(await takeTicket().finally(() => delete env["FIRST_TICKET"])).toBe(1);
   });

@@ -171,7 +171,6 @@ const withKey = (secret: string): string =>
     members: method('await crypto.subtle.sign("HMAC", KEY, Buffer.from(id));'),
   });
 const KEYS = ['Buffer.from("k")', "crypto.randomBytes(32)"].map(withKey);
-const SETTINGS = ["process.env", "{ MODE: process.env.MODE }"].map((value) => inModule([value, "X.MODE;"]));
 
 const USES = [...WITH_STATE, ...WITHOUT_STATE];
 const SOURCES = [
@@ -180,7 +179,6 @@ const SOURCES = [
   ...[...ACCEPTED, ...UNKNOWN].map(alone),
   ...IMPURE.map(inPure),
   ...KEYS,
-  ...SETTINGS,
 ];
 let verdicts: ReadonlyMap<string, PlainVerdict>;
 const verdictOn = (source: string): string => summarise(verdicts.get(`case${String(SOURCES.indexOf(source))}.ts`));
@@ -224,12 +222,4 @@ it.each(IMPURE)("a pure function may not compute `%s`", (value) => {
 
 it("refuses a module's `CryptoKey` if its secret may be drawn", () => {
   expect(KEYS.map(verdictOn)).toEqual(["id", "RVN315"]);
-});
-
-it("shares the environment if a call reads it through an alias, but not for a constant that was read from it", () => {
-  const shares = SETTINGS.map((source) => {
-    const verdict = verdicts.get(`case${String(SOURCES.indexOf(source))}.ts`);
-    return verdict?.kind === "proved" && verdict.service.readsEnvironment;
-  });
-  expect(shares).toEqual([true, undefined]);
 });

@@ -528,7 +528,7 @@ export const MODULES: Cases = {
     members: storing("salt"),
   },
   "a part of an export that only the application uses": {
-    expected: "RVN108",
+    expected: "id, error RVN108",
     module: "export const LIMITS = { most: 1, requests: 0 };",
     members: storing("LIMITS.most"),
     application: 'import { LIMITS } from "./self.ts"; LIMITS.requests++;',
@@ -622,7 +622,7 @@ export const MODULES: Cases = {
       'import * as all from "./self.ts"; import { LIMITS } from "./self.ts"; LIMITS.most = Object.keys(all).length;',
   },
   "a constant that the application reaches through a getter": {
-    expected: "RVN108",
+    expected: "id, error RVN108",
     module: "const LIMITS = { most: 1 }; export const limits = () => LIMITS;",
     members: storing("LIMITS.most"),
     application: 'import { limits } from "./self.ts"; limits().most = 2;',

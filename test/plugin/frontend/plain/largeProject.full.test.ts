@@ -22,19 +22,20 @@ it("advises `isolated` for a service that reaches too much code, and accepts it 
     "engine.ts": ENGINE,
     "bare.ts": sourceOf(service),
     "promised.ts": sourceOf({ ...service, options: '{ isolated: ["sizes"] }' }),
+    "hosted.ts": sourceOf({ ...service, options: "{ hosted: true }" }),
   });
-  expect([verdicts.get("bare.ts"), verdicts.get("promised.ts")].map(summarise)).toEqual(["RVN315", "id"]);
+  expect(["bare.ts", "promised.ts", "hosted.ts"].map((name) => summarise(verdicts.get(name)))).toEqual([
+    "RVN315",
+    "id",
+    "RVN315",
+  ]);
 });
 
-it("needs a host if the service's own module is too large, and then takes every copy for state", () => {
+it("refuses a service whose own module is too large, also if it is hosted", () => {
   const members = `@Ask() put(id: string, notify: (sizes: number[]) => void): number[] { notify([run(1)]); return [run(2)]; }`;
   const verdicts = proveAll({
     "plain.ts": sourceOf({ module: ENGINE, members }),
     "hosted.ts": sourceOf({ module: ENGINE, members, options: "{ hosted: true }" }),
   });
-  expect(summarise(verdicts.get("plain.ts"))).toBe("RVN154");
-  expect(verdicts.get("hosted.ts")).toMatchObject({
-    kind: "ineligible",
-    state: { results: [["put", true]], events: [[null, true]], handles: [{ member: "put", index: 1 }] },
-  });
+  expect([...verdicts.values()].map(summarise)).toEqual(["error RVN315", "error RVN315"]);
 });

@@ -38,6 +38,7 @@ const PACKAGES: { readonly [name: string]: readonly [types: string, ...dependenc
   meters: [
     `type Setter = (n: number) => number; export function count(text: string): number; export function enable(): number;
     export const swap: Setter, merge: Setter, alias: Setter, register: Setter, choose: Setter, wrapped: Setter, native: Setter;
+    export class Scale { constructor(n: number) } export class Length { constructor(n: number) }
     export function show(text: string): string;`,
   ],
   tokens: [
@@ -79,6 +80,8 @@ const CODE: { readonly [name: string]: string } = {
     export const register = (n) => options.units.set(n, n).size;
     export function choose(n) { if (n > 0) digits = 0; return digits; }
     export const enable = () => (digits = 3);
+    export class Scale { constructor(n) { options.scale = n; } }
+    export class Length { constructor(n) { this.n = n; this.id = ++digits; } }
     export const wrapped = deprecate(swap);
     export const { native } = process.binding("meters");
     export function count(text) { const own = {}; copy(own, options); own.n = text.length; return own.n + digits; }`,
@@ -136,6 +139,7 @@ const REFUSED = [
   ["decimal.js", 'export async function boot() { const { default: D } = await import("decimal.js"); D.set({}); }'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const Money = Decimal.set({ precision: 1 });'],
   ["decimal.js", 'import Decimal from "decimal.js"; export const boot = () => Decimal.set({});'],
+  ["meters", 'import { Scale } from "meters"; export const scale = new Scale(2);'],
   ["big.js", 'import Big from "big.js"; Big.DP = 2;'],
   ["big.js", 'import Big from "big.js"; export const places = Big.DP++;'],
   ["big.js", 'import { Big } from "./shared.ts"; (Big as any).DP = 2;'],
@@ -214,6 +218,7 @@ const ACCEPTED = [
   'import D from "decimal.js"; const { max } = D; export const is = [max(1) instanceof D, typeof D, D === undefined]; export class Own extends D {}',
   'import { de, parse } from "date-fns"; export const day = parse("", { locale: de });',
   'import D from "decimal.js"; import { pure } from "riven"; console.log(pure(() => D)());',
+  'import { Length } from "meters"; export const length = new Length(2);',
   'import { count } from "meters"; export const size = count("a");',
   'import Big from "big.js"; function show(value: any) { console.log(value); } show(Big.DP);',
   'import { configure, Money } from "./shared.ts";',

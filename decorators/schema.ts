@@ -76,6 +76,10 @@ export interface NamedSchema {
   readonly member?: string;
   /** Present on a parameter of a service whose argument stays with the application. `schema` is then `number`. */
   readonly handle?: HandleSchema;
+  /** Present on a plain service's record that holds handles: the properties that are or hold one. */
+  readonly parts?: readonly NamedSchema[];
+  /** Present on the rest parameter of a plain service's method, whose arguments are sent as one array. */
+  readonly isRest?: true;
   /** Present on a parameter that a hosted service's constructor only wraps in `sink`. On threads it is this handle. */
   readonly sink?: HandleSchema;
   /** The declared values of that handle's promises, by method. Only the simulator uses them, to generate answers. */

@@ -1,5 +1,5 @@
 /** The questions about a schema that the compiler and the runtime must answer alike. */
-import type { Schema, ObjectSchema, Definitions, HandleSchema, RoleSchema } from "./schema.ts";
+import type { Schema, ObjectSchema, Definitions, HandleSchema, NamedSchema, RoleSchema } from "./schema.ts";
 
 /**
  * Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process
@@ -33,8 +33,16 @@ export function handlesOf({
     ([member, { payload }]) => [member, payload?.kind === "object" ? payload.properties : []] as const,
   );
   return [["constructor", parameters] as const, ...lists].flatMap(([member, list]) =>
-    list.flatMap(({ name, handle }) => (handle === undefined ? [] : { member, name, handle })),
+    list.flatMap((parameter) => handlesIn(parameter).map((handle) => ({ member, name: parameter.name, handle }))),
   );
+}
+
+export function holdsHandles({ handle, parts }: NamedSchema): boolean {
+  return (handle ?? parts) !== undefined;
+}
+
+export function handlesIn({ handle, parts = [] }: NamedSchema): readonly HandleSchema[] {
+  return handle === undefined ? parts.flatMap(handlesIn) : [handle];
 }
 
 /** Lists the members of a type that are no unions. */

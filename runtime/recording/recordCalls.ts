@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { CALL_RECORDER, type CallRecorder } from "../../decorators/callRecorder.ts";
 import type { PlainParameter } from "../../decorators/plainService.ts";
+import { gatherRest, replaceHandles } from "../../decorators/serviceArguments.ts";
 import {
   type CallEntry,
   idsIn,
@@ -112,7 +113,7 @@ function wrap(
     const returned = recordCall(
       instance,
       method,
-      withoutHandles(args.slice(0, parameters.length), parameters),
+      withoutHandles(gatherRest(parameters, args), parameters),
       args[parameters.length],
     );
     instance.isRunning = true;
@@ -143,13 +144,12 @@ function recordCall({ test, index }: Instance, method: string, args: readonly un
 
 /** A replay makes its own handles, and the fields of a real one may hold its credentials. */
 function withoutHandles(args: readonly unknown[], parameters: readonly PlainParameter[]): readonly unknown[] {
-  return args.map((value, index) => (parameters[index]?.handle === undefined ? value : undefined));
+  return replaceHandles(parameters, args, () => undefined);
 }
 
 /** Replaces each handle that can answer, such as a database, by one that records the answers. */
 function observing(args: readonly unknown[], parameters: readonly PlainParameter[], instance: Instance): unknown[] {
-  return args.map((value, index) => {
-    const methods = parameters[index]?.handle ?? {};
+  return replaceHandles(parameters, args, (value, methods) => {
     if (Object(value) !== value || !Object.values(methods).includes("promise")) return value;
     const handle = value as Record<string, unknown>;
     const forward =

@@ -4,6 +4,8 @@
  *     await tables.sit("t1", socket); // the socket stays here, and its number is sent
  */
 import type { PartsByName, PlainParameter } from "../../decorators/plainService.ts";
+import { holdsHandles } from "../../decorators/schemaTests.ts";
+import { gatherRest, replaceHandles } from "../../decorators/serviceArguments.ts";
 import { NotSent } from "../client/notSent.ts";
 import { hasIdentity } from "../state/constants/moduleConstant.ts";
 import { describeError } from "../system/errors.ts";
@@ -29,19 +31,16 @@ export function converterOf(
   { objects, callsOf }: ArgumentContext,
   messages: number,
 ): ((values: readonly unknown[]) => unknown[]) | undefined {
-  if (parameters.every(({ handle }) => handle === undefined)) return undefined;
-  const checks = parameters.map(({ name, handle }) => (value: unknown): unknown => {
-    const isAbsent = value === undefined || value === null;
-    if (handle === undefined || hasIdentity(value) || isAbsent) return value;
-    throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
-  });
+  if (!parameters.some(holdsHandles)) return undefined;
   const calls = parameters.map((_, index) => callsOf(index));
-  return (values) =>
-    checks
-      .map((check, index) => check(values[index]))
-      .map((value, index) =>
-        parameters[index]?.handle && hasIdentity(value) ? objects.lend(value, messages, calls[index]) : value,
-      );
+  const lend = (value: unknown, _: unknown, index: number): unknown =>
+    hasIdentity(value) ? objects.lend(value, messages, calls[index]) : value;
+  return (values) => replaceHandles(parameters, replaceHandles(parameters, values, requireHandle), lend);
+}
+
+function requireHandle(value: unknown, _: unknown, __: number, name: string): unknown {
+  if (hasIdentity(value) || value === undefined || value === null) return value;
+  throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
 }
 
 /** Wraps a method of a service, unless its arguments are sent as they are. */
@@ -53,19 +52,20 @@ export function sendingHandles(
   messages = 1,
 ): ServiceCall {
   const convert = converterOf(parameters, context, messages);
-  if (convert === undefined) return send;
+  const hasRest = parameters.at(-1)?.isRest === true;
+  if (convert === undefined) return hasRest ? (...given) => send(...gatherRest(parameters, given)) : send;
   return async (...given) => {
     let values: readonly unknown[];
     try {
-      values = convert(given);
+      values = convert(hasRest ? gatherRest(parameters, given) : given);
     } catch (cause) {
       throw new NotSent(`${name} was not sent: ${describeError(cause).message.replace(/\.$/, "")}.`, { cause });
     }
     try {
       return await send(...values);
     } catch (error) {
-      const lent = values.filter((_, index) => parameters[index]?.handle !== undefined);
-      if (error instanceof NotSent) context.objects.release(lent.map((number) => [number as number, messages]));
+      if (error instanceof NotSent)
+        replaceHandles(parameters, values, (number) => context.objects.release([[number as number, messages]]));
       throw error;
     }
   };

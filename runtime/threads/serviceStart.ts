@@ -70,11 +70,10 @@ export function keepObjects(
     objects: application,
     callsOf: (index) => copies.callsOf(member, index),
   });
-  const converted = converterOf(parameters, contextOf("constructor"), Infinity)?.(args) ?? [];
   // The start of a thread copies the others by structured clone, which also carries a `KeyObject`.
-  const configuration = [...converted, ...args.slice(converted.length)];
+  const configuration = converterOf(parameters, contextOf("constructor"), Infinity)?.(args) ?? [...args];
   for (const [index, { name: parameter, holdsInstances }] of parameters.entries())
     if (holdsInstances === true)
-      configuration[index] = packing.packAs(args[index], { name: parameter, isReceived: true });
+      configuration[index] = packing.packAs(configuration[index], { name: parameter, isReceived: true });
   return { application, copies, emitter, configuration, contextOf };
 }

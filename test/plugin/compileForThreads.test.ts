@@ -75,7 +75,13 @@ it.each([
   ["RVN100", { step: '"one"' }],
   ["RVN410", { options: '{ restart: "never" as "alone" }' }],
   ["RVN410", { options: "{ hosted: false as true }" }],
-  ["RVN112", { members: "@Ask() sum(page: string, ...steps: number[]): number { return steps.length; }" }],
+  [
+    "RVN112",
+    {
+      options: "{ hosted: true }",
+      members: "@Ask() sum(page: string, ...steps: number[]): number { return steps.length; }",
+    },
+  ],
   ["RVN196", { members: "@On() note(page: string): void { this.counts.delete(page); }" }],
   ["RVN112", { members: "@Ask() private peek(page: string): string { return page; }" }],
 ])("still reports %s", (code, changes) => {

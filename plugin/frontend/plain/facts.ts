@@ -57,7 +57,13 @@ export class ServiceFacts {
     const module = variables.moduleFrame(node.getSourceFile());
     const valuesOf = (declaration: ts.Node): Values =>
       heap.get(cellOf(variables.moduleFrame(declaration.getSourceFile()), declaration));
-    const given = ({ node: parameter, type, described: { handle }, classes }: ServiceParameter): Values => {
+    const given = ({ node: parameter, type, described, classes, parts }: ServiceParameter): Values => {
+      const { name, handle } = described;
+      if (parts !== undefined) {
+        const record = heap.allocate("object", parameter, { name: ARGUMENT }, name);
+        for (const part of parts) heap.store(record, part.described.name, given(part));
+        return [record];
+      }
       if (handle !== undefined)
         return [heap.allocate("handle", parameter, { name: "" in handle ? "function" : "object" })];
       if (isScalar(type)) return [];

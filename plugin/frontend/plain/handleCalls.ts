@@ -12,6 +12,8 @@
  * call would have thrown at the same place. `sink` discards the failure with and without Riven.
  */
 import { ts } from "ts-morph";
+import type { HandleSchema } from "../../../decorators/schema.ts";
+import { handlesIn } from "../../../decorators/schemaTests.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Edit, Fix } from "../../diagnostics/diagnostic.ts";
 import { spanOf, spanOfOffsets } from "../syntax/source/spanOf.ts";
@@ -177,8 +179,13 @@ function reportDropped(facts: ServiceFacts, node: ts.Node, isCall: boolean): Dia
 /** Code that is not read awaits no `void` method. */
 function checkPassed(facts: ServiceFacts): readonly Diagnostic[] {
   const { checker, root } = facts.service.open;
+  const parameters = [facts.parameters.ofConstructor, ...facts.parameters.ofMethods.values()].flat();
+  const typesOf = ({ node }: AbstractObject): readonly HandleSchema[] => {
+    const described = parameters.find((parameter) => parameter.node === node)?.described;
+    return described ? handlesIn(described) : [handleOf(checker.getTypeAtLocation(node), checker) ?? {}];
+  };
   const hasVoidMethod = (object: AbstractObject): boolean =>
-    isHandle(object) && Object.values(handleOf(checker.getTypeAtLocation(object.node), checker) ?? {}).includes("void");
+    isHandle(object) && typesOf(object).some((methods) => Object.values(methods).includes("void"));
   const calls = new Set(facts.effects("foreign", "call").map(({ node }) => node));
   return [...calls]
     .flatMap(operandsOf)

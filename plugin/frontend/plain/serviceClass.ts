@@ -107,7 +107,8 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   for (const [name, { compilerNode }] of instanceMethods(role.node)) {
     if (!asked.has(name)) continue;
     if (!isCode(compilerNode)) return `\`${name}\` has no body`;
-    if (compilerNode.parameters.some(({ dotDotDotToken }) => dotDotDotToken !== undefined))
+    // Neither the log of a hosted service nor a predictor takes the arguments as one array.
+    if (compilerNode.parameters.some(ts.isRestParameter) && (hostedBecause !== undefined || options.has("ahead")))
       return `\`${name}\` has no fixed list of parameters`;
     methods.set(name, compilerNode);
   }

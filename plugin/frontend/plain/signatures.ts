@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import type { PlainParameter } from "../../../decorators/plainService.ts";
 import { isParameterName } from "../../../decorators/markers.ts";
+import { holdsHandles } from "../../../decorators/schemaTests.ts";
 import { TYPED_ARRAYS } from "../../../decorators/constants.ts";
 import { baseOf } from "../desugar/nodes.ts";
 import { classesByName } from "../read/classesOf.ts";
@@ -13,7 +14,7 @@ import { nodesIn } from "../syntax/walk.ts";
 import { createTypeDescriber, named, type TypeDescriber } from "../types/describeType.ts";
 import { handleOf } from "../types/handleOf.ts";
 import { ancestry, isArrowMember, isBehaviour } from "../types/ownClasses.ts";
-import { isCallableType, isScalar } from "../types/typeKinds.ts";
+import { holdsCode, isCallableType, isScalar } from "../types/typeKinds.ts";
 import { PROTOTYPE, reachableFrom, type AbstractObject, type Values } from "./pointsTo/heap.ts";
 import type { Refusals } from "./refusals.ts";
 import type { ServiceClass } from "./serviceClass.ts";
@@ -37,15 +38,19 @@ export interface ServiceParameter {
   readonly type: ts.Type;
   readonly described: PlainParameter;
   readonly classes: readonly ts.ClassDeclaration[];
+  /** The properties of a record that holds handles. */
+  readonly parts?: readonly ServiceParameter[];
 }
 
 const CONTAINERS = /^(?:Readonly)?(?:Array|Map|Set)$/;
 const VALUES = new Set(["Date", "Buffer", ...TYPED_ARRAYS]);
 /** See runtime/system/packing/builtInValues.ts. */
 const BUILT_INS =
-  /^(?:Instant|ZonedDateTime|Duration|Plain(?:Date|Time|DateTime|YearMonth|MonthDay)|URL|RegExp|ArrayBuffer|DataView|RawJSON)$/;
+  /^(?:Instant|ZonedDateTime|Duration|Plain(?:Date|Time|DateTime|YearMonth|MonthDay)|URL(?:SearchParams)?|RegExp|ArrayBuffer|DataView|RawJSON)$/;
 /** A generic type may unfold without end. */
 const MOST_TYPES = 5000;
+/** The longest path to a handle, as in `dependencies.stores.users`. */
+const DEEPEST_HANDLE = 4;
 
 function isOfPackage(node: ts.Declaration | undefined): boolean {
   return node !== undefined && ts.isClassDeclaration(node) && node.getSourceFile().isDeclarationFile;
@@ -82,7 +87,8 @@ export class ServiceSignatures {
     for (const type of types) {
       if (types.size > MOST_TYPES) return { blocker: "a type that is nested too deeply", classes };
       if (type.flags & ts.TypeFlags.ESSymbolLike) return { blocker: "a symbol", classes };
-      if (type.isUnion()) add(type.types);
+      // `keyof T` admits every symbol, and the runtime refuses one.
+      if (type.isUnion()) add(type.types.filter(({ flags }) => flags !== ts.TypeFlags.ESSymbol));
       else if (type.flags & ts.TypeFlags.Instantiable) add([checker.getBaseConstraintOfType(type) ?? type]);
       if (type.isUnion() || (type.flags & ts.TypeFlags.StructuredType) === 0 || isScalar(type)) continue;
       if (isCallableType(type)) return { blocker: "a function", classes };
@@ -218,55 +224,90 @@ export class ServiceSignatures {
       let name =
         ts.isIdentifier(node.name) && isParameterName(symbol.name) ? symbol.name : `argument${String(index + 1)}`;
       while (symbols.some((other) => other !== symbol && other.name === name)) name += "_";
-      const type = checker.getTypeOfSymbol(symbol);
-      return [{ node, type, ...this.#describe(name, type, node) }];
+      return [this.#describe([name], checker.getTypeOfSymbol(symbol), node)];
     });
   }
 
-  #describe(
-    name: string,
-    type: ts.Type,
-    node: ts.ParameterDeclaration,
-  ): Pick<ServiceParameter, "described" | "classes"> {
+  /** @param path The name of the parameter, and those of the properties that lead to a part of it. */
+  #describe(path: readonly string[], type: ts.Type, node: ts.ParameterDeclaration): ServiceParameter {
     const { checker } = this.service.open;
+    const name = path.at(-1) ?? "";
     const mayBeOmitted = (node.questionToken ?? node.initializer) !== undefined;
-    const {
-      blocker,
-      classes,
-      dataClasses = [],
-      hasBuiltIns = false,
-    } = this.copying(type, true, ts.isConstructorDeclaration(node.parent));
+    const isAtStart = ts.isConstructorDeclaration(node.parent);
+    const { blocker, classes, dataClasses = [], hasBuiltIns = false } = this.copying(type, true, isAtStart);
     // A class whose methods only act, such as a client with a `readonly` address, is no value to copy.
     const handle = blocker === undefined && classes.length === 0 ? undefined : handleOf(type, checker);
     if (handle !== undefined) {
       const isOptional = mayBeOmitted || type.getNonNullableType() !== type;
-      return { described: { ...named(name, { kind: "number" }, isOptional), handle }, classes: [] };
+      return { node, type, described: { ...named(name, { kind: "number" }, isOptional), handle }, classes: [] };
     }
-    const schema = this.describer.describe(type);
-    const optional = type
-      .getNonNullableType()
-      .getProperties()
-      .find(
-        (member) =>
-          member.flags & ts.SymbolFlags.Optional &&
-          isCallableType(checker.getTypeOfSymbol(member).getNonNullableType()),
-      );
-    if (blocker !== undefined && optional !== undefined)
-      this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
-        label: `a thread cannot know whether the optional method \`${optional.name}\` exists`,
-        help: `make \`${optional.name}\` required, or pass it as an optional argument of its own.`,
+    const mayHoldHandles = this.service.hostedBecause === undefined && path.length < DEEPEST_HANDLE;
+    if (blocker !== undefined && mayHoldHandles && isRecord(type.getNonNullableType(), checker)) {
+      const properties = type.getNonNullableType().getProperties();
+      const parts = properties.map((part) => this.#describe([...path, part.name], checker.getTypeOfSymbol(part), node));
+      const inner = parts.map(({ described }) => described);
+      const described: PlainParameter = {
+        ...named(name, { kind: "unknown" }, mayBeOmitted),
+        ...(inner.some(({ holdsInstances }) => holdsInstances) && { holdsInstances: true }),
+        parts: inner.filter(holdsHandles),
+      };
+      return { node, type, described, classes: [], parts };
+    }
+    const isRest = ts.isRestParameter(node);
+    if (blocker !== undefined || (isRest && isAtStart)) {
+      const shown = (ts.isIdentifier(node.name) || path.length === 1 ? path : path.slice(1)).join(".");
+      this.refusals.report(node, "RVN121", `the parameter \`${shown}\` is neither data nor a handle`, node.name, {
+        label: blocker === undefined ? "the constructor has no rest parameter" : `this is or holds ${blocker}`,
+        help: 'pass plain data. An object that must stay with the application is an argument, or a property of one, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
+        ...explainNoHandle(type.getNonNullableType(), checker),
       });
-    else if (blocker !== undefined || node.dotDotDotToken !== undefined)
-      this.refusals.report(node, "RVN121", `the parameter \`${name}\` is neither data nor a handle`, node.name, {
-        label: blocker === undefined ? "a method of a service has no rest parameter" : `this is or holds ${blocker}`,
-        help: 'pass plain data. An object that must stay with the application is a whole argument, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
-      });
+    }
     for (const owner of classes) this.classes.add(owner);
     for (const owner of dataClasses) if (this.#mayLoad(owner)) this.dataClasses.add(owner);
     const holdsInstances = classes.length > 0 || hasBuiltIns;
+    const flags = { ...(holdsInstances && { holdsInstances }), ...(isRest && { isRest }) };
     return {
-      described: { ...named(name, schema, mayBeOmitted), ...(holdsInstances && { holdsInstances }) },
+      node,
+      type,
       classes,
+      described: { ...named(name, this.describer.describe(type), mayBeOmitted), ...flags },
     };
   }
+}
+
+/** Tests for a type that only groups its properties. A method, unlike a property that is a function, may use `this`. */
+function isRecord(type: ts.Type, checker: ts.TypeChecker): boolean {
+  const isOwn = (property: ts.Symbol): boolean => !isBehaviour(property) && isParameterName(property.name);
+  const isOther = type.isUnion() || type.getSymbol()?.valueDeclaration?.kind === ts.SyntaxKind.ClassDeclaration;
+  const isOpen = isCallableType(type) || checker.getIndexInfosOfType(type).length > 0;
+  const properties = isOther || isOpen ? [] : type.getProperties();
+  return properties.length > 0 && properties.every(isOwn);
+}
+
+/** Advises on the usual objects that cannot be handles. */
+function explainNoHandle(type: ts.Type, checker: ts.TypeChecker): { label: string; help: string } | undefined {
+  const { name, declarations = [] } = type.getSymbol() ?? {};
+  if (name === "AbortSignal" && declarations.some(isOfStandardLibrary))
+    return {
+      label: "a thread cannot see a signal change",
+      help: "give the service a method that cancels the work of a key, and call that from the signal's listener.",
+    };
+  const typeOf = (member: ts.Symbol): ts.Type => checker.getTypeOfSymbol(member).getNonNullableType();
+  const methods = type.getProperties().filter((member) => isCallableType(typeOf(member)));
+  const optional = methods.find(({ flags }) => flags & ts.SymbolFlags.Optional)?.name;
+  if (optional !== undefined)
+    return {
+      label: `a thread cannot know whether the optional method \`${optional}\` exists`,
+      help: `make \`${optional}\` required, or pass it as an optional argument of its own.`,
+    };
+  const promisesCode = (signature: ts.Signature): boolean => {
+    const awaited = checker.getAwaitedType(signature.getReturnType());
+    return awaited !== undefined && awaited !== signature.getReturnType() && holdsCode(checker, awaited, false);
+  };
+  const nested = methods.find((method) => typeOf(method).getCallSignatures().some(promisesCode))?.name;
+  if (nested === undefined) return undefined;
+  return {
+    label: `\`${nested}\` returns an object with methods, and the reply of a handle must be data`,
+    help: "give the handle one method that does all the work with that object, such as a whole transaction.",
+  };
 }

@@ -14,6 +14,8 @@ export interface Check {
   /** A node of an editor's program belongs to no ts-morph project, so it does not lead to its checker. */
   readonly checker: ts.TypeChecker;
   readonly roles: readonly RoleCode[];
+  /** Only the declarations are checked. The full checks follow for all code that is hosted. */
+  readonly mayRunPlain?: boolean;
   /**
    * Finds the evaluated nodes in the roles, and in the declarations that they use, that satisfy a predicate; see
    * `SearchedCode.find`.

@@ -14,7 +14,7 @@ export const ONE_PAYLOAD_NOTE = "a message carries exactly one payload, and the 
 export function checkNamedParameters(
   role: ClassDeclaration,
   entries: readonly EntryMethod[],
-  { report, open }: Pick<Check, "report" | "open">,
+  { report, open, mayRunPlain }: Pick<Check, "report" | "open" | "mayRunPlain">,
 ): void {
   // The runtime finds the names of a service's parameters in its schema.
   const mustList = (listed: unknown): boolean => listed !== undefined || roleDeclaration(role)?.isService !== true;
@@ -32,10 +32,12 @@ export function checkNamedParameters(
         help: "remove the option `parameters`, and take the other arguments as one object before the sender. If the sender only admits the application, replace it with the option `external: true`.",
       });
     } else if (rest !== undefined) {
-      report("RVN112", `the handler \`${method.getName()}\` cannot have a rest parameter`, rest, {
-        scenario: [ONE_PAYLOAD_NOTE],
-        help: "take the values as one array.",
-      });
+      // A plain service sends them as one array.
+      if (!mayRunPlain)
+        report("RVN112", `the handler \`${method.getName()}\` cannot have a rest parameter`, rest, {
+          scenario: [ONE_PAYLOAD_NOTE],
+          help: "take the values as one array.",
+        });
     } else if (surplus !== undefined) {
       report("RVN112", `\`${method.getName()}\` has more parameters than the handler that it overrides`, surplus, {
         scenario: [ONE_PAYLOAD_NOTE],

@@ -92,6 +92,7 @@ function runChecks(open: OpenProject, checks: readonly LanguageCheck[]): readonl
     open,
     checker,
     roles,
+    mayRunPlain: checks !== validators,
     find,
     get analysis() {
       return analyseProject(open);

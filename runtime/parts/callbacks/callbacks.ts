@@ -10,6 +10,7 @@ import { EventEmitter } from "node:events";
 import { BOUND } from "../../../decorators/binding.ts";
 import type { HandleSchema, NamedSchema, RoleSchema } from "../../../decorators/schema.ts";
 import { handlesOf } from "../../../decorators/schemaTests.ts";
+import { replaceHandles } from "../../../decorators/serviceArguments.ts";
 import { copyForSink, declareSink } from "../../../decorators/sink.ts";
 import {
   EMITTER,
@@ -76,10 +77,9 @@ export class Callbacks {
 
   /** Replaces the numbers of handles by their proxies. */
   receive(parameters: readonly NamedSchema[], values: readonly unknown[]): unknown[] {
-    return values.map((value, index) => {
-      const handle = parameters[index]?.handle;
-      return handle !== undefined && typeof value === "number" ? this.#proxyOf(value, handle) : value;
-    });
+    return replaceHandles(parameters, values, (value, handle) =>
+      typeof value === "number" ? this.#proxyOf(value, handle) : value,
+    );
   }
 
   /** Passes the events of an object to the application's listeners. */

@@ -5,6 +5,8 @@
 import { BOUND, withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import type { KeySegment } from "../../../decorators/keyTerm.ts";
 import type { PlainParameter } from "../../../decorators/plainService.ts";
+import { holdsHandles } from "../../../decorators/schemaTests.ts";
+import { spreadRest } from "../../../decorators/serviceArguments.ts";
 import { redirectSink } from "../../../decorators/sink.ts";
 import { printKey } from "../../host/ownershipError.ts";
 import type { Callbacks } from "../../parts/callbacks/callbacks.ts";
@@ -109,7 +111,10 @@ export class PlainInstance implements KeyRules {
 
   #methodOf({ name, names, parameters, codec, route, spansKeys }: DescribedMethod): (entry: Entry) => unknown {
     const { object } = this;
-    const method = Reflect.get(object, name) as Method;
+    const own = Reflect.get(object, name) as Method;
+    const method: Method = parameters.at(-1)?.isRest
+      ? (...values) => own.call(object, ...spreadRest(parameters, values))
+      : own;
     if (spansKeys && this.#options.partitions > 1)
       return (entry) => {
         const values = this.argumentsOf(entry);
@@ -126,8 +131,7 @@ export class PlainInstance implements KeyRules {
             route.kind === "each" && this.#options.description.ordersEvents ? this.#options.markRound : () => undefined,
         });
       };
-    if (parameters.some(({ handle }) => handle !== undefined))
-      return (entry) => method.apply(object, this.argumentsOf(entry) as unknown[]);
+    if (parameters.some(holdsHandles)) return (entry) => method.apply(object, this.argumentsOf(entry) as unknown[]);
     const takingPayload = argumentListOf(names).spread(method);
     const { packing } = this.#options.description;
     return (entry) => takingPayload.call(object, packing.restore(codec.read(entry)));
@@ -150,10 +154,10 @@ export class PlainInstance implements KeyRules {
 
   #configure(parameters: readonly PlainParameter[], values: readonly unknown[]): unknown[] {
     const { callbacks, description } = this.#options;
-    const received = callbacks.receive(parameters, values);
-    for (const [index, { holdsInstances }] of parameters.entries())
-      if (holdsInstances === true) received[index] = description.packing.unpack(received[index] as Uint8Array);
-    return received;
+    const unpacked = values.map((value, index) =>
+      parameters[index]?.holdsInstances ? description.packing.unpack(value as Uint8Array) : value,
+    );
+    return callbacks.receive(parameters, unpacked);
   }
 
   #redirectSinks(): void {

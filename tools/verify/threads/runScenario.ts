@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { PlainParameter, PlainService } from "../../../decorators/plainService.ts";
+import { replaceHandles, spreadRest } from "../../../decorators/serviceArguments.ts";
 import { decodeValue, idsIn, printQuestion } from "../../../runtime/recording/index.ts";
 import type { Call, Scenario } from "./scenarios.ts";
 
@@ -132,9 +133,7 @@ function withStandIns(
     const found = known.find((recorded) => recorded.question === question) ?? known[0];
     return found && decodeValue(found.value);
   };
-  return args.map((value, index) => {
-    const handle = parameters[index]?.handle;
-    if (handle === undefined) return value;
+  return replaceHandles(parameters, spreadRest(parameters, args), (_, handle) => {
     const standIn =
       (method: string) =>
       (...given: unknown[]): unknown =>

@@ -321,6 +321,8 @@ export class Sweep {
     const isOwn = (use: KeyUse): boolean =>
       areEqual(owners.valuesOf(use), values) && owners.segments.agree(use.field, first.field) && !owners.isObject(use);
     if (key === undefined || sourceOfTerm(key) !== "element" || !keys.every(isOwn)) return false;
+    // The runtime divides the array itself, and a rest parameter is a new one.
+    if (ts.isParameter(list.parameter) && ts.isRestParameter(list.parameter)) return false;
     const outputs = this.#outputsOf(loop, source, OF_ARGUMENTS);
     if (outputs === undefined || !this.spanning.keepsToItself(loop, scope, outputs)) return false;
     if (!this.#isOnlyLoopOver(list.parameter, source, scope) || !terms.isElementOf(key, loop)) return false;

@@ -307,7 +307,12 @@ export class TermSearch implements TranslationContext {
       if (ts.isCatchClause(declaration.parent)) return UNKNOWN;
       return initializer ? this.termsOf(initializer, scope) : [];
     }
-    if (declaration.dotDotDotToken !== undefined) return UNKNOWN;
+    if (declaration.dotDotDotToken !== undefined) {
+      // That of a method is a list in the call's arguments.
+      const isRoot = this.roots.get(scope)?.some(({ node }) => node === declaration) === true;
+      const writes = this.search.facts.effects("write", "call").flatMap(({ objects }) => [...objects]);
+      if (!isRoot || scope.calls.length > 0 || writes.some(({ node }) => node === declaration)) return UNKNOWN;
+    }
     if (ts.isBindingElement(declaration)) {
       const pattern = declaration.parent;
       const whole = this.#initial(pattern.parent, scope);

@@ -103,7 +103,7 @@ export const ARGUMENT = "argument";
 export const REPLY = "reply";
 
 export function isReceived({ kind, name }: AbstractObject): boolean {
-  return kind === "data" && (name === ARGUMENT || name === REPLY);
+  return ["data", "object"].includes(kind) && (name === ARGUMENT || name === REPLY);
 }
 
 export function isBeforeCalls(phase: Phase): boolean {

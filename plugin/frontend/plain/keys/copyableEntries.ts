@@ -30,8 +30,8 @@ import { onlyValueOf, sourceOfTerm, termOf } from "./symbolicValues.ts";
 import type { TermSearch } from "./terms.ts";
 import { encloses, type Scope } from "./uses.ts";
 
-/** `members` is absent if no object is opaque. `obstacle` is a use that a copy would not answer like its original. */
-export type CopyOfEntries = { readonly members?: readonly ReadMember[] } | { readonly obstacle: ts.Node };
+/** `members` is absent if no object is opaque. `blocker` is a use that a copy would not answer like its original. */
+export type CopyOfEntries = { readonly members?: readonly ReadMember[] } | { readonly blocker: ts.Node };
 
 const CONTAINERS = new Set(["Array", "Map", "Set"]);
 const CONVERTING = /^[-+*/%<>]/;
@@ -44,7 +44,7 @@ export class EntryCopies {
   readonly #outer = new Set<ts.Node>();
   readonly #inner = new Set<ts.Node>();
   readonly #members = new Map<string, ReadMember>();
-  #obstacle: ts.Node | undefined;
+  #blocker: ts.Node | undefined;
 
   constructor(
     private readonly terms: TermSearch,
@@ -71,8 +71,8 @@ export class EntryCopies {
       for (const object of this.#sent) this.#sendParts(object);
       for (const code of this.#outer) for (const node of nodesIn(code)) this.#visit(node);
     }
-    const obstacle = this.#obstacle ?? this.#findUnsafeEvaluation();
-    if (obstacle !== undefined) return { obstacle };
+    const blocker = this.#blocker ?? this.#findUnsafeEvaluation();
+    if (blocker !== undefined) return { blocker };
     for (const owner of [...this.#sent].flatMap((object) => facts.classesOf(object)))
       if (this.#keepsPrototype(owner)) this.signatures.classes.add(owner);
     return { members: [...this.#members.values()] };
@@ -131,7 +131,7 @@ export class EntryCopies {
     const hasNoClass = (value: AbstractObject): boolean =>
       isOpaque(value) || facts.classesOf(value).some((owner) => !this.#keepsPrototype(owner));
     const used = this.#isSerialized(node) ? [...reachableFrom(facts.valuesOf(node))].filter(isSent) : sentBy(node);
-    if (used.some(looksAtClass(node) ? hasNoClass : isOpaque) && this.#usesWhole(node)) this.#obstacle ??= node;
+    if (used.some(looksAtClass(node) ? hasNoClass : isOpaque) && this.#usesWhole(node)) this.#blocker ??= node;
   }
 
   #isSerialized(node: ts.Node): boolean {
@@ -153,7 +153,7 @@ export class EntryCopies {
     const member = { name: name ?? "", ...(operands && { operands }) };
     const differs = JSON.stringify(this.#members.get(member.name) ?? member) !== JSON.stringify(member);
     const isPublic = name !== undefined && !name.startsWith("#");
-    if (!isPublic || differs || operands?.length !== given?.length) this.#obstacle ??= node;
+    if (!isPublic || differs || operands?.length !== given?.length) this.#blocker ??= node;
     else this.#members.set(name, member);
     for (const value of this.#facts.valuesOf(node)) this.#sent.add(value);
   }

@@ -41,7 +41,7 @@ export class MethodRoutes {
   readonly #owners: KeyOwners;
   readonly #spanning: Spanning;
   /** For a method that only reads, the use of an entry that no copy can answer. */
-  readonly #obstacles = new Map<ts.Node, ts.Node>();
+  readonly #blockers = new Map<ts.Node, ts.Node>();
 
   constructor(
     private readonly facts: ServiceFacts,
@@ -339,7 +339,7 @@ export class MethodRoutes {
     const isForeign = effects.some(({ kind }) => kind === "foreign") && this.facts.service.options.has("isolated");
     const copied = Object.keys(fields).filter((name) => fields[name] === "entries");
     const copy = new EntryCopies(this.#terms, this.signatures, scope).describe(copied);
-    if ("obstacle" in copy) this.#obstacles.set(code, copy.obstacle);
+    if ("blocker" in copy) this.#blockers.set(code, copy.blocker);
     else if (!(isForeign && copied.length > 0) && this.#sharedComparison(code, Object.keys(fields)) === undefined)
       return { kind: "gather", fields, ...this.#namedKeys(uses), ...copy };
     return this.#sweepRoute(code, scope);
@@ -419,7 +419,7 @@ export class MethodRoutes {
           help: "compare a property that identifies the object, such as its name.",
         },
       );
-    const obstacle = this.#obstacles.get(code);
+    const blocker = this.#blockers.get(code);
     if (isReading)
       return this.refusals.report(
         field,
@@ -428,7 +428,7 @@ export class MethodRoutes {
         use.node,
         {
           label: "these entries lie on all threads",
-          related: obstacle === undefined ? [] : [{ message: "this needs the original", span: spanOf(obstacle, root) }],
+          related: blocker === undefined ? [] : [{ message: "this needs the original", span: spanOf(blocker, root) }],
           help: `use only the properties, getters and methods of each entry, and pass those only the arguments of \`${method}\`. Or export the class of the entries, if it has no \`#\` field. Or end the method with the list, as in \`return [...this.${field}.values()].map((entry) => …)\`, and combine that in the application.`,
         },
       );

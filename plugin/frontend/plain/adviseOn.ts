@@ -52,14 +52,14 @@ function isWrappable(checker: ts.TypeChecker, { expression, arguments: passed }:
   return isGlobal && passed.length > 0;
 }
 
-/** Edits the module of the first call. */
+/** Edits the module of the first call. The export lets the caller compute a key from the result. */
 function wrapInPure(root: string, first: ts.Node, calls: readonly ts.CallExpression[]): readonly Edit[] {
   const file = first.getSourceFile();
   const callees = calls.map(({ expression }) => expression).filter((callee) => callee.getSourceFile() === file);
   const nameOf = (text: string): string =>
     `pure.${text}`.replaceAll(/[\s?.]+(.)/g, (_, letter: string) => letter.toUpperCase());
   const declarations = [...new Set(callees.map((callee) => callee.getText()))].map(
-    (text) => `const ${nameOf(text)} = pure((...args: Parameters<typeof ${text}>) => ${text}(...args));\n`,
+    (text) => `export const ${nameOf(text)} = pure((...args: Parameters<typeof ${text}>) => ${text}(...args));\n`,
   );
   const isImported = contains(file, (node) => ts.isImportSpecifier(node) && node.name.text === "pure");
   const insertAt = (start: number, newText: string): Edit => ({

@@ -20,8 +20,6 @@ export interface PlainService<Value = unknown> {
   readonly segments?: { readonly [field: string]: KeySegment };
   /** A key comes from `randomUUID` or `randomBytes`, so each thread may draw only the values whose keys it owns. */
   readonly drawsKeys?: true;
-  /** A call reads `process.env`, so the threads share that of the application. */
-  readonly readsEnvironment?: true;
   /** Those keys, unless the only one is the whole result of `randomUUID`. */
   readonly drawnKeys?: readonly OwnedKey[];
   /** The exports that the code of keys names. */

@@ -11,7 +11,7 @@ import type { AbstractObject, SideEffect } from "./pointsTo/heap.ts";
 import { ANY_PACKAGE } from "./pointsTo/operations.ts";
 import { readAfterSend } from "./readAfterSend.ts";
 import { lastingAmong, retainedAt } from "./retainedState.ts";
-import { resultTypeOf, type FunctionCode, type ServiceClass } from "./serviceClass.ts";
+import { resultTypeOf, type FunctionCode } from "./serviceClass.ts";
 import { merge, mergeByName, PartSearch, withoutPrimitives, withParts } from "./stateParts.ts";
 
 /** Returns undefined if no copy holds state. */
@@ -39,18 +39,6 @@ export function findCopiedState(
   );
   const state = { ...(results && { results }), ...(events && { events }), ...(handles.length > 0 && { handles }) };
   return Object.keys(state).length === 0 ? undefined : state;
-}
-
-/** Stands in for an analysis that has given up. */
-export function everyCopyAsState(service: ServiceClass, { ofConstructor, ofMethods }: ServiceParameters): CopiedState {
-  const calls: PartsByName = [[null, true]];
-  return {
-    results: [...service.methods.keys()].map((name) => [name, true]),
-    events: calls,
-    handles: [["constructor", ofConstructor] as const, ...ofMethods].flatMap(([member, parameters]) =>
-      parameters.flatMap(({ described }, index) => (described.handle ? [{ member, index, calls }] : [])),
-    ),
-  };
 }
 
 /** Tests whether the plain class could see a write of a package to the arguments of a call. */

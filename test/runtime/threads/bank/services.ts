@@ -80,7 +80,7 @@ export class Tickets {
 
   /** Keeps the first card of each name, and changes it at every call. */
   @Ask() punched(name: string, blank: Uint8Array): Uint8Array {
-    const card = this.cards.get(name) ?? blank;
+    const card = this.cards.get(name) ?? blank.slice();
     this.cards.set(name, card);
     card[0] = (card[0] ?? 0) + 1;
     return card;

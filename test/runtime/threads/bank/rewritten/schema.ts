@@ -12,7 +12,7 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/bank/services.ts",
     "folder": "test/runtime/threads/bank/rewritten",
-    "digest": "631a72396a6b3fbe",
+    "digest": "096924c1b7997286",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
   },
   "roles": {
@@ -178,4 +178,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum c5c45120
+// riven checksum aabc5d8a

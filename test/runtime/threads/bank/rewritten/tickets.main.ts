@@ -37,7 +37,7 @@ export class TicketsMain {
 
   /** Keeps the first card of each name, and changes it at every call. */
   @Ask() punched(name: string, blank: Uint8Array): Uint8Array {
-    const card = this.cards.get(name) ?? blank;
+    const card = this.cards.get(name) ?? blank.slice();
     this.cards.set(name, card);
     card[0] = (card[0] ?? 0) + 1;
     return card;
@@ -57,5 +57,5 @@ export class TicketsMain {
     return `${await this.clerk.approve(name)} ${String(count)}`;
   }
 }
-// riven checksum 064592e3
+// riven checksum cd4df55e
 //# sourceMappingURL=tickets.main.ts.map

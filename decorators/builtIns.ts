@@ -175,6 +175,8 @@ const TABLE: { readonly [owners: string]: Members } = {
     keeps: "valueOf",
   },
   "ArrayBuffer ArrayBuffer.prototype": { pure: "isView slice", changes: "resize transfer*" },
+  // The type of a typed array's `buffer` includes this class.
+  "SharedArrayBuffer.prototype": { pure: "slice", changes: "grow" },
   "DataView.prototype": { pure: "get*8 get*16 get*32 get*64", changes: "set*" },
   "TextEncoder.prototype TextDecoder.prototype": { pure: "encode", changes: "decode", changesArgument: "encodeInto" },
 

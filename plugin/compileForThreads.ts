@@ -72,7 +72,7 @@ function analyse(open: OpenProject, services: readonly DecoratedClass[], options
   if (unreadable.length > 0) return { ...withoutRoles(open), diagnostics: unreadable, isUnreadable: true };
   timer(options)("provePlain", () => Object.fromEntries(services.map((role) => [role.name, verdictOf(open, role)])));
   const proofs = services.map((declaration) => ({ declaration, verdict: verdictOf(open, declaration) }));
-  const plain = proofs.filter(({ verdict }) => verdict.kind !== "ineligible").map(({ declaration }) => declaration);
+  const plain = proofs.filter(({ verdict }) => verdict.kind !== "hosted").map(({ declaration }) => declaration);
   const hosted =
     plain.length === services.length ? withoutRoles(open) : compileProject(withoutServices(open, plain), options);
   const ofProofs = proofs.flatMap(({ verdict }) => [
@@ -112,7 +112,7 @@ function withoutRoles(open: OpenProject): CompileResult {
 function summarise({ declaration, verdict }: Proof, open: OpenProject): ServiceVerdict {
   const [{ name, node }, { root }] = [declaration, open];
   const declared = { name, span: spanOf(node, root), nameSpan: spanOf(node.getNameNode() ?? node, root) };
-  if (verdict.kind === "ineligible")
+  if (verdict.kind === "hosted")
     return { ...declared, reason: verdict.reason, sent: verdict.sent, ...(verdict.state && { state: verdict.state }) };
   if (verdict.kind === "refused") {
     const methodAt = (span: Span): string | undefined =>

@@ -29,7 +29,7 @@ export type ProofOutcome<Diagnostic> = {
     }
   /** The service is hosted, or wrongly declared, so the passes for roles check it. */
   | {
-      readonly kind: "ineligible";
+      readonly kind: "hosted";
       readonly reason: string;
       readonly state?: CopiedState | undefined;
       readonly sent?: readonly ModuleExport[] | undefined;

@@ -47,7 +47,7 @@ export type PlainVerdict = ProofOutcome<Diagnostic>;
 
 export function provePlain(open: OpenProject, role: DecoratedClass): PlainVerdict {
   const service = readServiceClass(open, role);
-  if (typeof service === "string") return { kind: "ineligible", reason: service, errors: [] };
+  if (typeof service === "string") return { kind: "hosted", reason: service, errors: [] };
   const refusals = new Refusals(open.root);
   const signatures = new ServiceSignatures(service, refusals);
   const parameters = readParameters(service, signatures);
@@ -91,7 +91,7 @@ function checkHosted({ facts, parameters, signatures }: ProofSubject, reason: st
   const state = findCopiedState(facts, parameters);
   const errors = findErrors(facts, parameters);
   const sent = findSentExports(facts, signatures);
-  return { kind: "ineligible", reason, state, sent: sent.listed, errors: [...errors, ...sent.errors] };
+  return { kind: "hosted", reason, state, sent: sent.listed, errors: [...errors, ...sent.errors] };
 }
 
 function prove({ facts, parameters, signatures, refusals }: ProofSubject): PlainVerdict {

@@ -17,7 +17,7 @@ import { isAccess } from "../desugar/nodes.ts";
 import { isOfStandardLibrary } from "../syntax/isOfStandardLibrary.ts";
 import { isReference } from "../syntax/references.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-import { nodesIn } from "../syntax/walk.ts";
+import { areAlike, nodesIn } from "../syntax/walk.ts";
 import { isListType, isScalar, valueTypesOf } from "../types/typeKinds.ts";
 import { CurrentArgument } from "./currentArgument.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
@@ -79,7 +79,7 @@ function findReceivedBuffers(facts: ServiceFacts): readonly Diagnostic[] {
   return [...facts.pointsTo.heap.values].flatMap(([array, values]) => {
     const { parent: read } = array;
     const isRead = ts.isPropertyAccessExpression(read) && /^(?:buffer|byteOffset)$/.test(read.name.text);
-    if (!isRead || ![...values].some(isReceived) || isBounded(read)) return [];
+    if (!isRead || ![...values].some(isReceived) || isBounded(read, facts)) return [];
     if (checker.getSymbolAtLocation(read)?.declarations?.some(isOfStandardLibrary) !== true) return [];
     const message = `the copy of a typed array has another \`${read.name.text}\``;
     return createDiagnostic("RVN121", message, spanOf(read, root), {
@@ -89,13 +89,18 @@ function findReceivedBuffers(facts: ServiceFacts): readonly Diagnostic[] {
   });
 }
 
-function isBounded(read: ts.PropertyAccessExpression): boolean {
-  const call = ts.findAncestor(read, ts.isCallOrNewExpression);
-  const parts = [call?.expression, ...(call?.arguments ?? [])].map((part) => part?.getText() ?? "");
-  const at = parts.findIndex((part) => part.startsWith(`${read.expression.getText()}.buffer`));
+function isBounded({ parent, expression: array }: ts.PropertyAccessExpression, facts: ServiceFacts): boolean {
+  const call = ts.findAncestor(parent, ts.isCallOrNewExpression);
+  if (call === undefined) return false;
+  const reads = (part: ts.Node | undefined, name: string): boolean =>
+    (part === undefined ? [] : nodesIn(part))
+      .filter(ts.isPropertyAccessExpression)
+      .some((read) => read.name.text === name && areAlike(read.expression, array, facts.service.open.checker));
+  const parts = [call.expression, ...(call.arguments ?? [])];
+  const at = parts.findIndex((part) => reads(part, "buffer"));
   // A `DataView` throws beyond the end of the copy.
-  const hasEnd = parts.length > at + 2 || parts[0] === "DataView";
-  return at >= 0 && hasEnd && parts[at + 1]?.includes("byteOffset") === true;
+  const hasEnd = parts.length > at + 2 || facts.libraryNameOf(call.expression) === "DataView";
+  return at >= 0 && hasEnd && reads(parts[at + 1], "byteOffset");
 }
 
 /** `structuredClone` drops the class of an instance, and that of a Buffer. */

@@ -115,14 +115,7 @@ export function readServiceClass(open: OpenProject, role: DecoratedClass): Servi
   if (methods.size === 0) return hostedBecause ?? "it has no `@Ask` method";
 
   const classes = lineage.classes.map(({ compilerNode }) => compilerNode);
-  const members = new Map<string, ts.NamedDeclaration[]>();
-  for (const member of classes.flatMap((owner) => owner.members.filter((own) => !isErased(own) && !isStatic(own)))) {
-    const declared = ts.isConstructorDeclaration(member)
-      ? member.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, member))
-      : [member];
-    for (const candidate of declared)
-      if (candidate.name) cached(members, nameOf(candidate.name) ?? "", () => []).push(candidate);
-  }
+  const members = membersOf(classes);
   const foreignBase = lineage.foreignBase?.compilerNode;
   const isWhole = options.has("ahead") && [...options.keys()].every((name) => ["ahead", "hosted"].includes(name));
   // Nothing restricts its uses of `this`, so it may have listeners of its own.
@@ -164,4 +157,19 @@ function importedBy(root: ts.SourceFile, checker: ts.TypeChecker): readonly ts.S
       if (file && ts.isStringLiteral(specifier) && isProjectImport(specifier.text, file.fileName)) files.add(file);
     }
   return [...files];
+}
+
+/** Lists the members of instances by name, with the parameter properties. */
+export function membersOf(
+  classes: readonly ts.ClassDeclaration[],
+): ReadonlyMap<string, readonly ts.NamedDeclaration[]> {
+  const members = new Map<string, ts.NamedDeclaration[]>();
+  for (const member of classes.flatMap((owner) => owner.members.filter((own) => !isErased(own) && !isStatic(own)))) {
+    const declared = ts.isConstructorDeclaration(member)
+      ? member.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, member))
+      : [member];
+    for (const candidate of declared)
+      if (candidate.name) cached(members, nameOf(candidate.name) ?? "", () => []).push(candidate);
+  }
+  return members;
 }

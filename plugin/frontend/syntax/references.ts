@@ -63,6 +63,11 @@ export function isWrapper(node: ts.Node): node is ts.Expression & { readonly exp
   return ts.isExpressionWithTypeArguments(node) && !ts.isHeritageClause(node.parent);
 }
 
+/** Returns the outermost expression that only wraps a node. */
+export function wrapped(node: ts.Node): ts.Node {
+  return isWrapper(node.parent) ? wrapped(node.parent) : node;
+}
+
 /** Returns the call or the tagged template of which an expression is the callee. */
 export function callOf(callee: ts.Node): ts.CallExpression | ts.TaggedTemplateExpression | undefined {
   const { parent } = callee;

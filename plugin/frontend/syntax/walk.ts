@@ -78,3 +78,14 @@ export function nodeAround(node: ts.Node, start: number, end: number): ts.Node {
   );
   return child === undefined ? node : nodeAround(child, start, end);
 }
+
+/** Tests whether two expressions have the same form, and name the same symbols. */
+export function areAlike(first: ts.Node, second: ts.Node, checker: ts.TypeChecker): boolean {
+  if (first.kind !== second.kind) return false;
+  if (ts.isMemberName(first)) return checker.getSymbolAtLocation(first) === checker.getSymbolAtLocation(second);
+  if (ts.isLiteralExpression(first)) return first.text === (second as ts.LiteralExpression).text;
+  const [parts, others] = [childrenOf(first), childrenOf(second)];
+  return (
+    parts.length === others.length && parts.every((part, index) => areAlike(part, others[index] as ts.Node, checker))
+  );
+}

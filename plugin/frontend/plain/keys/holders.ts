@@ -16,7 +16,7 @@ import { nodesIn } from "../../syntax/walk.ts";
 import { accessedName, nameOf, type PointsTo } from "../pointsTo/evaluate.ts";
 import { ELEMENTS, type AbstractObject, type EffectKind, type Phase, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
-import type { ServiceClass } from "../serviceClass.ts";
+import { membersOf, type ServiceClass } from "../serviceClass.ts";
 
 export interface KeyedCollection {
   readonly kind: "Map" | "Set" | "record";
@@ -272,16 +272,4 @@ class LayoutSearch implements StateLayout {
 
 function constructorsOf(classes: readonly ts.ClassDeclaration[]): readonly ts.ConstructorDeclaration[] {
   return classes.flatMap(({ members }) => members.filter(ts.isConstructorDeclaration).filter(({ body }) => body));
-}
-
-function membersOf(classes: readonly ts.ClassDeclaration[]): StateHolder["members"] {
-  const members = new Map<string, ts.NamedDeclaration[]>();
-  for (const member of classes.flatMap((owner) => owner.members.filter((own) => !isErased(own) && !isStatic(own)))) {
-    const declared = ts.isConstructorDeclaration(member)
-      ? member.parameters.filter((parameter) => ts.isParameterPropertyDeclaration(parameter, member))
-      : [member];
-    for (const candidate of declared)
-      if (candidate.name) cached(members, nameOf(candidate.name) ?? "", () => []).push(candidate);
-  }
-  return members;
 }

@@ -6,7 +6,7 @@
 import { ts } from "ts-morph";
 import { isAccess } from "../../desugar/nodes.ts";
 import { isWrapper, unwrapped } from "../../syntax/references.ts";
-import { childrenOf, nodesIn } from "../../syntax/walk.ts";
+import { areAlike, nodesIn } from "../../syntax/walk.ts";
 import { isCallableType, membersOf } from "../../types/typeKinds.ts";
 import type { ServiceFacts } from "../facts.ts";
 import { accessedName } from "../pointsTo/evaluate.ts";
@@ -156,14 +156,4 @@ function isTested(value: ts.Node, use: ts.Node, checker: ts.TypeChecker): boolea
     return ts.isPrefixUnaryExpression(parent) || ts.isTypeOfExpression(parent);
   };
   return nodesIn(code).some((node) => node.end <= use.pos && isTest(node) && areAlike(node, source, checker));
-}
-
-function areAlike(first: ts.Node, second: ts.Node, checker: ts.TypeChecker): boolean {
-  if (first.kind !== second.kind) return false;
-  if (ts.isMemberName(first)) return checker.getSymbolAtLocation(first) === checker.getSymbolAtLocation(second);
-  if (ts.isLiteralExpression(first)) return first.text === (second as ts.LiteralExpression).text;
-  const [parts, others] = [childrenOf(first), childrenOf(second)];
-  return (
-    parts.length === others.length && parts.every((part, index) => areAlike(part, others[index] as ts.Node, checker))
-  );
 }

@@ -10,12 +10,13 @@ import {
   isAccess,
   isAssignment,
   isStatic,
+  isThisOrSuper,
   isUnused,
   thisContainer,
   type MemberAccess,
 } from "../../desugar/nodes.ts";
 import { isIgnored } from "../../read/readEvents.ts";
-import { isAssigned, isAssignmentOperator, isWrapper, unwrapped } from "../../syntax/references.ts";
+import { isAssigned, isAssignmentOperator, unwrapped, wrapped } from "../../syntax/references.ts";
 import type { ServiceFacts } from "../facts.ts";
 import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
 import { isThisName } from "../pointsTo/operations.ts";
@@ -65,12 +66,8 @@ const LISTING = /^(?:Map|Set|Array\.from|Object\.(?:values|entries|fromEntries)|
 const MOST_SCOPES = 20_000;
 const LONGEST_ALIAS = 8;
 
-function outermost(node: ts.Node): ts.Node {
-  return isWrapper(node.parent) ? outermost(node.parent) : node;
-}
-
 function callWith(callee: ts.Node): ts.CallExpression | undefined {
-  const { parent } = outermost(callee);
+  const { parent } = wrapped(callee);
   return ts.isCallExpression(parent) && unwrapped(parent.expression) === callee ? parent : undefined;
 }
 
@@ -98,7 +95,7 @@ export function parametersOf(code: ts.SignatureDeclaration): readonly ts.Paramet
 
 /** Tests whether no code can see the value of an expression. */
 export function isDropped(node: ts.Node, checker: ts.TypeChecker): boolean {
-  const { parent } = outermost(node);
+  const { parent } = wrapped(node);
   if (isUnused(node)) return true;
   if (ts.isConditionalExpression(parent)) return !encloses(parent.condition, node) && isDropped(parent, checker);
   if (ts.isBinaryExpression(parent) && !isAssignmentOperator(parent.operatorToken.kind))
@@ -229,7 +226,7 @@ export class UseSearch {
     const known = caller.entered.get(site);
     if (known?.code === code) return known;
     const outer = scopeOf(code, caller);
-    const isMember = ts.isClassElement(code) || ts.isPropertyDeclaration(outermost(code).parent);
+    const isMember = ts.isClassElement(code) || ts.isPropertyDeclaration(wrapped(code).parent);
     const self = isMember ? this.#receiverAt(site, caller) : outer?.self;
     let active: Scope | undefined = caller;
     while (active !== undefined && (active.code !== code || active.self !== self)) active = active.caller;
@@ -299,7 +296,7 @@ export class UseSearch {
   /** Visits an expression that is a holder or a keyed field. */
   #visitPath(path: string, written: ts.Node, scope: Scope): void {
     const { facts } = this;
-    const node = outermost(written);
+    const node = wrapped(written);
     const { parent } = node;
     const [holder, isKeyed] = [facts.holders.get(path), facts.keyed.has(path)];
     if (isAssigned(node)) {
@@ -339,7 +336,7 @@ export class UseSearch {
 
   /** Also follows a `return` to the call of this activation. */
   #isDropped(node: ts.Node, scope: Scope): boolean {
-    const { parent } = outermost(node);
+    const { parent } = wrapped(node);
     const { code, site, caller, calls } = scope;
     if (isDropped(node, this.facts.service.open.checker)) return true;
     const isReturned =
@@ -381,7 +378,7 @@ export class UseSearch {
     }
     for (const member of members) {
       const code = codeOf(member);
-      const user = outermost(parent).parent;
+      const user = wrapped(parent).parent;
       const binding = isAccess(user) ? callWith(user) : undefined;
       if (code === undefined) {
         // A function in a field would receive the holder as its `this`.
@@ -435,7 +432,7 @@ export class UseSearch {
 
   #visitField(field: string, written: ts.Node, scope: Scope): void {
     const { facts } = this;
-    const node = outermost(written);
+    const node = wrapped(written);
     const { parent } = node;
     const isRecord = facts.keyed.get(field)?.kind === "record";
     const whole = (kind: "size" | "keys" | "entries" | "clear" | "leak"): void =>
@@ -445,7 +442,7 @@ export class UseSearch {
 
     if (isAccess(parent) && parent.expression === node) {
       if (isRecord) {
-        const user = outermost(parent).parent;
+        const user = wrapped(parent).parent;
         const key = ts.isElementAccessExpression(parent) ? parent.argumentExpression : parent.name;
         // A function that is called as a property would receive the record as its `this`.
         if (callWith(parent) !== undefined) return whole("leak");
@@ -492,10 +489,6 @@ function isConstructing({ code, caller }: Scope): boolean {
   return caller === undefined
     ? ts.isConstructorDeclaration(code) || ts.isPropertyDeclaration(code)
     : isConstructing(caller);
-}
-
-function isThisOrSuper(node: ts.Node): node is ts.ThisExpression | ts.SuperExpression {
-  return node.kind === ts.SyntaxKind.ThisKeyword || node.kind === ts.SyntaxKind.SuperKeyword;
 }
 
 const thisUsers = new WeakMap<ts.Node, boolean>();

@@ -380,8 +380,8 @@ export const FIELDS: Cases = {
     members:
       "@Ask() greet(socket: { open: boolean; send(text: string): void }): void { if (socket.open) socket.send(''); }",
   },
-  "a durable field": { expected: "ineligible", members: `@Durable() ${SET}` },
-  "`borrows`": { expected: "ineligible", options: '{ borrows: ["put"] }', members: SET },
+  "a durable field": { expected: "hosted", members: `@Durable() ${SET}` },
+  "`borrows`": { expected: "hosted", options: '{ borrows: ["put"] }', members: SET },
   "a class that stays whole": {
     expected: "(any)",
     options: "{ ahead: { vote: (text) => isValid(text) } }",

@@ -57,7 +57,7 @@ const CASES = {
   "the exit code": running("RVN108", "", "this.entries.set(id, text); process.exitCode = 1;", "{ isolated: [] }"),
   "a context": running("id, error RVN108", CONTEXT, STORES_USER),
   "a context under `isolated`": running("id, error RVN108", CONTEXT, STORES_USER, '{ isolated: ["entries"] }'),
-  "a context in a hosted service": running("ineligible, error RVN108", CONTEXT, STORES_USER, "{ hosted: true }"),
+  "a context in a hosted service": running("hosted, error RVN108", CONTEXT, STORES_USER, "{ hosted: true }"),
   "a context in a pure function": running(
     "id, error RVN108",
     `${CONTEXT} const current = pure(() => user.getStore());`,

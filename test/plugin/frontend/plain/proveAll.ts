@@ -42,7 +42,7 @@ function printRoute(route: PlainRoute): string {
 export function summarise(verdict: PlainVerdict | undefined): string {
   if (verdict === undefined) return "no service";
   const errors = verdict.errors.map(({ code }) => `error ${code}`);
-  if (verdict.kind === "ineligible") return ["ineligible", ...errors].join(", ");
+  if (verdict.kind === "hosted") return ["hosted", ...errors].join(", ");
   if (verdict.kind === "refused") return [...verdict.diagnostics.map(({ code }) => code), ...errors].join(", ");
   return [...Object.values(verdict.service.methods).map(({ route }) => printRoute(route)), ...errors].join(", ");
 }

@@ -283,7 +283,7 @@ describe("the description of a service", () => {
   });
 
   it("finds the state in the results of a hosted service", () => {
-    expect(verdicts.get("stored.ts")).toMatchObject({ kind: "ineligible", state: { results: [["put", true]] } });
+    expect(verdicts.get("stored.ts")).toMatchObject({ kind: "hosted", state: { results: [["put", true]] } });
   });
 
   it("marks a package's value as state only if the service stores it", () => {
@@ -338,11 +338,11 @@ describe("the description of a service", () => {
 
   it("marks the state that a durable service hands out, and refuses its filled argument", () => {
     const verdict = verdicts.get("durable.ts");
-    expect(verdict?.kind === "ineligible" && verdict.state).toEqual({
+    expect(verdict?.kind === "hosted" && verdict.state).toEqual({
       results: [["list", [[null, true]]]],
       events: [["turned", [["1", true]]]],
     });
-    expect(summarise(verdict)).toBe("ineligible, error RVN198");
+    expect(summarise(verdict)).toBe("hosted, error RVN198");
   });
 
   it("keeps the class of a mutable instance in an event, whatever its type says", () => {

@@ -88,6 +88,10 @@ const CASES: { readonly [name: string]: readonly [expected: string, source: stri
     reading("new Int8Array(bytes.buffer, bytes.byteOffset).length"),
   ],
   "its buffer with its bounds": ["", reading("Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).length")],
+  "a slice with its bounds": [
+    "",
+    reading("bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.length).byteLength"),
+  ],
   "the buffer of another array": ["", reading("new Uint8Array(bytes.length).buffer.byteLength")],
   "a getter in a result": [
     "RVN121 unknown",
@@ -122,7 +126,7 @@ it.each(Object.entries(CASES).map(([name, [expected]], index) => [name, expected
     const verdict = verdicts.get(file ?? "");
     const refusals = [...(verdict?.errors ?? []), ...(verdict?.kind === "refused" ? verdict.diagnostics : [])];
     const plain = verdict?.kind === "proved" ? verdict.service : undefined;
-    const listed = (verdict?.kind === "ineligible" ? verdict.sent : plain?.classes) ?? [];
+    const listed = (verdict?.kind === "hosted" ? verdict.sent : plain?.classes) ?? [];
     const found = [
       ...refusals.map(({ code, span }) => `${code} ${String(source?.slice(span.start, span.end))}`),
       ...listed.map(({ name, isConstant }) => (isConstant ? `=${name}` : name)),

@@ -22,6 +22,8 @@ export interface PlainService<Value = unknown> {
   readonly drawsKeys?: true;
   /** Those keys, unless the only one is the whole result of `randomUUID`. */
   readonly drawnKeys?: readonly OwnedKey[];
+  /** A call reads the clock, which the application must therefore not replace. */
+  readonly readsClock?: true;
   /** The exports that the code of keys names. */
   readonly keyImports?: { readonly [id: string]: Value };
   /** Those of the constructor. */
@@ -116,7 +118,9 @@ export type PlainRoute =
 export interface SweepRoute {
   readonly kind: "each";
   /** How the threads' results combine, if there are any: they are added, joined in the order of the rounds, or all equal. */
-  readonly result?: "sum" | "list" | "same";
+  readonly result?: "sum" | "list" | "same" | "counts";
+  /** With `counts`, the results are records that differ only in these properties, which are added. */
+  readonly counted?: readonly string[];
   /** The application can see the order of its rounds, in events, in the calls of handles, or in its result. */
   readonly isOrdered?: true;
   /** It loops over the list at this path in the arguments. Each thread takes the elements whose keys it owns. */

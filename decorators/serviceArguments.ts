@@ -6,19 +6,25 @@
 import type { HandleSchema, NamedSchema } from "./schema.ts";
 
 /** @param index The position of the argument that is or holds the handle. */
-type Replace = (value: unknown, handle: HandleSchema, index: number, name: string) => unknown;
+type Replace = (value: unknown, handle: HandleSchema, index: number, name: string, record?: object) => unknown;
 
 /** A record is replaced by one that keeps its prototype and its getters, so that its copy is refused for those. */
 export function replaceHandles(declared: readonly NamedSchema[], values: readonly unknown[], by: Replace): unknown[] {
   return values.map((value, index) => replaceIn(value, declared[index], index, by));
 }
 
-function replaceIn(value: unknown, declared: NamedSchema | undefined, index: number, replace: Replace): unknown {
-  if (declared?.handle !== undefined) return replace(value, declared.handle, index, declared.name);
+function replaceIn(
+  value: unknown,
+  declared: NamedSchema | undefined,
+  index: number,
+  replace: Replace,
+  record?: object,
+): unknown {
+  if (declared?.handle !== undefined) return replace(value, declared.handle, index, declared.name, record);
   if (declared?.parts === undefined || typeof value !== "object" || value === null) return value;
   const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(value);
   for (const part of declared.parts.filter(({ name }) => name in value)) {
-    const replaced = replaceIn(Reflect.get(value, part.name), part, index, replace);
+    const replaced = replaceIn(Reflect.get(value, part.name), part, index, replace, value);
     properties[part.name] = { value: replaced, enumerable: true, writable: true, configurable: true };
   }
   return Object.create(Reflect.getPrototypeOf(value), properties);

@@ -88,7 +88,9 @@ export class ApplicationObjects implements ApplicationPort {
       // No method is left on the stack to catch a listener's error.
       if (use.target !== EMITTER) return this.#report(use, error);
       if (this.#options.copies.events && /read only property|not extensible/.test(describeError(error).message))
-        this.#log(`${this.#options.service} still uses the objects in its events, so they are frozen. Change a copy.`);
+        this.#log(
+          `${this.#options.service} still uses the objects in its events, so they are frozen. Change a copy. A listener runs later, so to change what a method does, await a handle there.`,
+        );
       throwUncaught(error);
     }
   }

@@ -1,4 +1,5 @@
-/** Chooses the `process.env` of a worker. */
+/** Chooses the `process.env` of a worker, and notices the changes of the process that do not reach it. */
+import { runInNewContext } from "node:vm";
 import { SHARE_ENV } from "node:worker_threads";
 import { ancestorsOf } from "../../decorators/metadata.ts";
 import { isFullyDigested } from "../state/constants/digests.ts";
@@ -22,6 +23,28 @@ export function environmentOfLoading(
     `The application has changed the ${changed} since it imported ${name}, so the threads might get another value for ` +
       `${hidden.name} of ${hidden.file}. Make that change in a module that is imported first.`,
   );
+}
+
+/** In milliseconds. A tracer may wrap `Date.now`, so only its result tells a fake. */
+const CLOCK_TOLERANCE = 1000;
+
+/** Returns a function that finds a new time zone, which a running thread ignores, or a test's fake clock. */
+export function watchTime(name: string, readsClock: boolean): () => Error | undefined {
+  const zone = process.env["TZ"];
+  const realNow = readsClock ? (runInNewContext("Date.now") as () => number) : undefined;
+  return () => {
+    if (process.env["TZ"] !== zone)
+      return new Error(
+        `TZ has changed since the start, but the threads of ${name} keep their time zone. Set it first.`,
+      );
+    if (realNow === undefined) return undefined;
+    const [before, seen, after] = [realNow(), Date.now(), realNow()];
+    if (seen > before - CLOCK_TOLERANCE && seen < after + CLOCK_TOLERANCE) return undefined;
+    return new Error(
+      `the application has a fake clock, but the threads of ${name} read the real one. ` +
+        "Pass the time as an argument, or test the plain class.",
+    );
+  };
 }
 
 export function environmentOfThread(): typeof SHARE_ENV | NodeJS.ProcessEnv {

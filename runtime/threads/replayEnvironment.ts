@@ -8,22 +8,21 @@ import { workerData } from "node:worker_threads";
 import type { WorkerSetup } from "./workerProtocol.ts";
 
 const live = process.env;
-let seen = (workerData as { readonly riven: WorkerSetup }).riven.environment;
+const replayed = (workerData as { readonly riven: WorkerSetup }).riven.environment;
 
-// A module may keep `process.env` in a constant, so the object stays the same afterwards.
-process.env = new Proxy<NodeJS.ProcessEnv>(
-  {},
-  {
-    get: (_, name): unknown => Reflect.get(seen, name),
-    set: (_, name, value) => Reflect.set(seen, name, String(value)),
-    has: (_, name) => Reflect.has(seen, name),
-    deleteProperty: (_, name) => Reflect.deleteProperty(seen, name),
-    ownKeys: () => Object.keys(seen),
-    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(seen, name),
-  },
-);
+process.env = replayed;
 syncBuiltinESMExports();
 
+/** A module may have kept `process.env` in a constant, so that object follows the live one from here on. */
 export function endReplay(): void {
-  seen = live;
+  for (const name of Object.keys(replayed)) Reflect.deleteProperty(replayed, name);
+  for (const name of Object.keys(live))
+    Object.defineProperty(replayed, name, {
+      get: () => live[name],
+      set: (text: string) => void (live[name] = text),
+      enumerable: true,
+    });
+  Object.setPrototypeOf(replayed, live);
+  process.env = live;
+  syncBuiltinESMExports();
 }

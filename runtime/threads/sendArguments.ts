@@ -38,7 +38,18 @@ export function converterOf(
   return (values) => replaceHandles(parameters, replaceHandles(parameters, values, requireHandle), lend);
 }
 
-function requireHandle(value: unknown, _: unknown, __: number, name: string): unknown {
+type Callable = (...values: unknown[]) => unknown;
+
+const members = new WeakMap<object, Map<Callable, Callable>>();
+
+/** A function that cannot tell its receiver keeps its identity, so that a method can remove a listener. */
+function asMemberOf(record: object, member: Callable): Callable {
+  if (!Function.prototype.toString.call(member).includes("this")) return member;
+  return members.getOrInsertComputed(record, () => new Map()).getOrInsertComputed(member, () => member.bind(record));
+}
+
+function requireHandle(value: unknown, _: unknown, __: number, name: string, record?: object): unknown {
+  if (typeof value === "function" && record !== undefined) return asMemberOf(record, value as Callable);
   if (hasIdentity(value) || value === undefined || value === null) return value;
   throw new TypeError(`${name} must be an object or a function, not a ${typeof value}`);
 }

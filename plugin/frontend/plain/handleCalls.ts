@@ -273,3 +273,8 @@ function callThroughSink(facts: ServiceFacts, call: ts.Node): readonly Fix[] {
   ];
   return [{ title: "Call it through `sink`, if its failure may be discarded", edits, addsAssumption: true }];
 }
+
+export function exportFixes(facts: ServiceFacts, name: string, declaration: ts.Node): readonly Fix[] {
+  const start = (ts.findAncestor(declaration, ts.isStatement) ?? declaration).getStart();
+  return [{ title: `Export \`${name}\``, edits: [editOf(facts, declaration, start, start, "export ")] }];
+}

@@ -117,6 +117,8 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
   ];
   if (ofRoles.length > 0) return refuseUnhosted(service, ofRoles);
 
+  // The state in a refused parameter only seems to lack a key.
+  const ofParameters = refusals.diagnostics.filter(({ code }) => code === "RVN121");
   const { isWhole } = service;
   const changed = isWhole ? new Map<string, ts.Node>() : changedFields(facts);
   const unread = [...foreign, ...inModules];
@@ -126,7 +128,11 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
       : undefined;
   const cause = base ?? [...changed.values()].find((node) => describeHiddenWrite(facts, node) === undefined);
   if (cause !== undefined && (base === undefined ? changed.size > 2 * facts.keyed.size : facts.keyed.size === 0))
-    return refuse([reportEntity(service, parameters, cause, unread.length > 0 || base !== undefined)]);
+    return refuse(
+      ofParameters.length > 0
+        ? ofParameters
+        : [reportEntity(service, parameters, cause, unread.length > 0 || base !== undefined)],
+    );
   if (base !== undefined)
     refusals.report(base, "RVN315", `\`${role.name}\` extends a class that Riven does not read`, base, {
       label: "all keys share the state of this class",
@@ -157,6 +163,7 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
   const proved: PlainService<ModuleExport> = {
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },
     ...(isWhole && { isWhole }),
+    ...(facts.effects("clock", "call").length > 0 && { readsClock: true }),
     keyed: isWhole ? [] : [...facts.keyed.keys()],
     ...routes?.describeKeys(),
     parameters: parameters.ofConstructor.map(({ described }) => described),

@@ -22,8 +22,10 @@ import { isListType, isScalar, valueTypesOf } from "../types/typeKinds.ts";
 import { CurrentArgument } from "./currentArgument.ts";
 import type { ServiceFacts, ServiceParameters } from "./facts.ts";
 import { editOf } from "./handleCalls.ts";
+import { encloses } from "./keys/uses.ts";
 import { ARGUMENT, isReceived, REPLY, type SideEffect } from "./pointsTo/heap.ts";
 import type { FunctionCode } from "./serviceClass.ts";
+import type { ServiceParameter } from "./signatures.ts";
 
 /** Only the author knows whether the sender relies on the change. */
 const COPY = { title: "Change a copy, if the sender need not see the change", addsAssumption: true } as const;
@@ -59,7 +61,16 @@ export function findReceivedWrites(facts: ServiceFacts, { ofMethods }: ServicePa
     return [...methods].flatMap(([method, code]) =>
       (ofMethods.get(method) ?? [])
         .filter(({ node }) => object.name === ARGUMENT && node === object.node)
-        .flatMap(({ node, described: { name } }) => {
+        .flatMap((parameter) => {
+          const [{ node }, { name }] = [parameter, parameter.described];
+          const byItself = own.find((write) => classesIn(parameter).some((owner) => encloses(owner, write.node)));
+          if (byItself !== undefined)
+            return report(
+              byItself,
+              `this changes an instance that \`${method}\` has received as a copy`,
+              "if the application keeps the object, pass it as a handle, whose type has only methods. Otherwise pass data, and create the instance in the service.",
+              [],
+            );
           const current = new CurrentArgument(facts, code, object);
           return report(
             own.find((write) => current.mayBeChangedBy(write)),
@@ -71,6 +82,11 @@ export function findReceivedWrites(facts: ServiceFacts, { ofMethods }: ServicePa
     );
   });
   return [...distinctBy(found, ({ span }) => JSON.stringify(span)), ...findReceivedBuffers(facts)];
+}
+
+/** An object whose methods change it, such as a client, is meant to be shared, even after the call. */
+function classesIn({ classes, parts = [] }: ServiceParameter): readonly ts.Node[] {
+  return [...classes, ...parts.flatMap(classesIn)];
 }
 
 /** The copy of a typed array has only its own bytes, so code may use `buffer` only together with the array's bounds. */

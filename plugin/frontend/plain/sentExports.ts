@@ -18,7 +18,7 @@ import { nodesIn } from "../syntax/walk.ts";
 import { EQUALITIES } from "../types/identityComparison.ts";
 import { testedClassesIn } from "./errorClasses.ts";
 import type { ServiceFacts } from "./facts.ts";
-import { editOf, isHandle } from "./handleCalls.ts";
+import { exportFixes, isHandle } from "./handleCalls.ts";
 import { isReceived, reachableFrom, type AbstractObject } from "./pointsTo/heap.ts";
 import { codeOf } from "./serviceClass.ts";
 import type { ServiceSignatures } from "./signatures.ts";
@@ -144,12 +144,12 @@ function findPrivateErrors(
 }
 
 function requireExport(facts: ServiceFacts, use: ts.Node, statement: ts.Node, label: string): Diagnostic {
-  const [name, { root }, start] = [use.getText(), facts.service.open, statement.getStart()];
+  const [name, { root }] = [use.getText(), facts.service.open];
   return createDiagnostic("RVN179", `each thread has its own \`${name}\``, spanOf(use, root), {
     label,
     path: [{ what: "a copy cannot refer to this", span: spanOf(statement, root) }],
     help: `export \`${name}\`. A copy then refers to that of its receiver.`,
-    fixes: [{ title: `Export \`${name}\``, edits: [editOf(facts, statement, start, start, "export ")] }],
+    fixes: exportFixes(facts, name, statement),
   });
 }
 

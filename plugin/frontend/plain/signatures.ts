@@ -33,6 +33,9 @@ export interface CopyNeeds {
   readonly packageClass?: string | undefined;
 }
 
+const OWN_OBJECT =
+  "if each thread may create this object, make it a field, as in `private readonly store = new MemoryStore()`. If it must stay with the application, let its methods return promises.";
+
 export interface ServiceParameter {
   readonly node: ts.ParameterDeclaration;
   readonly type: ts.Type;
@@ -260,6 +263,7 @@ export class ServiceSignatures {
         label: blocker === undefined ? "the constructor has no rest parameter" : `this is or holds ${blocker}`,
         help: 'pass plain data. An object that must stay with the application is an argument, or a property of one, whose type has only methods that return nothing or a promise, as in `Pick<WebSocket, "send">`.',
         ...explainNoHandle(type.getNonNullableType(), checker),
+        ...(isAtStart && node.initializer !== undefined && { help: OWN_OBJECT }),
       });
     }
     for (const owner of classes) this.classes.add(owner);

@@ -13,7 +13,8 @@ import { nodesIn } from "../syntax/walk.ts";
 import { cachesOf } from "./caches/caches.ts";
 import { passesState } from "./copiedState.ts";
 import type { ServiceFacts } from "./facts.ts";
-import { loadsAlike } from "./hiddenConstants.ts";
+import { exportFixes } from "./handleCalls.ts";
+import { loadsAlike, mayMissEnvironment } from "./hiddenConstants.ts";
 import { encloses, isDropped } from "./keys/uses.ts";
 import { isUncomparableObject, mayBeDrawnKey } from "./hiddenState.ts";
 import { PROTOTYPE, reachableFrom, type SideEffect, type AbstractObject } from "./pointsTo/heap.ts";
@@ -257,6 +258,12 @@ export class TopLevels {
         help: "keep the value in a field of the service. Or compute it in the application, and pass it in `args`.",
       });
     const located = this.#locate(variable);
+    if (located?.beside !== undefined && mayMissEnvironment(this.facts, declaration))
+      this.refusals.report(declaration, "RVN108", `\`${name}\` may have another value on the threads`, declaration, {
+        label: "the environment may change between this line and the loading of the class",
+        help: `export \`${name}\`, so that the start can compare it.`,
+        fixes: exportFixes(this.facts, name, declaration),
+      });
     this.compared.push(variable);
     const except = this.#cachesIn(variable).map((field) => [field]);
     if (located !== undefined) this.constants.push({ ...located, ...(except.length > 0 && { except }) });

@@ -57,9 +57,9 @@ function resultOf(method: ts.Type, checker: ts.TypeChecker): HandleSchema[string
   const results = signatures
     .flatMap((signature) => membersOf(signature.getReturnType()))
     .filter(({ flags }) => (flags & ts.TypeFlags.VoidLike) === 0);
-  const isPromiseOfData = (result: ts.Type): boolean =>
-    result.getSymbol() === globalType("Promise", checker) &&
-    !holdsCode(checker, checker.getAwaitedType(result) ?? result, false);
-  if (signatures.length === 0 || !results.every(isPromiseOfData)) return undefined;
+  const isPromise = (result: ts.Type): boolean => result.getSymbol() === globalType("Promise", checker);
+  const isData = (result: ts.Type): boolean => !holdsCode(checker, checker.getAwaitedType(result) ?? result, false);
+  const isAwaited = results.length === 0 || results.some(isPromise);
+  if (signatures.length === 0 || !isAwaited || !results.every(isData)) return undefined;
   return results.length > 0 ? "promise" : "void";
 }

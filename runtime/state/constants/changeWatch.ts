@@ -51,6 +51,7 @@ export class ChangeWatch {
   readonly #small: Watched[] = [];
   readonly #large: LargePart[] = [];
   readonly #sizes: readonly LargePart[];
+  readonly #lookElsewhere: () => Error | undefined;
   #isIntact: () => boolean;
   #exactDue = 0;
   /** The position at which the comparison of the large parts continues, and the end of the pauses that it owes. */
@@ -58,8 +59,12 @@ export class ChangeWatch {
   #paidAt = 0;
   #change: Error | undefined;
 
-  /** @throws Error when a part has changed since an earlier system began to watch it. */
-  constructor(parts: readonly Part[]) {
+  /**
+   * @param lookElsewhere Finds a change that lies in no object.
+   * @throws Error when a part has changed since an earlier system began to watch it.
+   */
+  constructor(parts: readonly Part[], lookElsewhere: () => Error | undefined = () => undefined) {
+    this.#lookElsewhere = lookElsewhere;
     const change = describeChange(parts.flatMap((part) => (part.isArgument ? [] : (originals.get(part.object) ?? []))));
     if (change !== undefined) throw change;
     let room = SMALL_PARTS;
@@ -88,6 +93,7 @@ export class ChangeWatch {
   /** Returns the error for a change, from the look that notices it onwards. */
   look(): Error | undefined {
     const time = now();
+    this.#change ??= this.#lookElsewhere();
     return (this.#change ??= this.#compareSmall(time) ?? this.#compareSizes() ?? this.#compareSlice(time));
   }
 

@@ -82,8 +82,7 @@ class Flattening {
     const place = constants?.get(object);
     if (place !== undefined) return begin(CONSTANT, 0, place);
     const prototype = Reflect.getPrototypeOf(object);
-    if (outcomesOf !== undefined && holdsCode(object, prototype))
-      return begin(STAND_IN, 0, typeof object === "function");
+    if (outcomesOf !== undefined && holdsCode(object)) return begin(STAND_IN, 0, typeof object === "function");
     if (mode === "refuse" && !isHosted && hasTraps(object))
       throw new PayloadError(`${pathOf(holder, step)} is a Proxy or a module. Pass its data, as { ...object } does.`);
     if (prototype === Object.prototype) return begin(RECORD, 0);
@@ -203,11 +202,11 @@ class Flattening {
   }
 }
 
-function holdsCode(object: object, prototype: object | null): boolean {
+function holdsCode(object: object): boolean {
   if (typeof object === "function" || types.isProxy(object)) return true;
   const isCode = (property: PropertyDescriptor): boolean =>
     !("value" in property) || typeof property.value === "function";
-  return prototype === Object.prototype && Object.values(Object.getOwnPropertyDescriptors(object)).some(isCode);
+  return kindOf(object) === "record" && Object.values(Object.getOwnPropertyDescriptors(object)).some(isCode);
 }
 
 function isListOfPrimitives(array: readonly unknown[]): boolean {

@@ -50,7 +50,8 @@ const SLOW_READINGS = 8;
 
 /** Logs once that a key limits the rate of calls, which more threads would not raise. */
 function reportingCost({ name, keyInputs }: PlainDescription, subject: string, evaluate: TextOf): TextOf {
-  let untimed = 0;
+  // The first calls run code that V8 has not yet compiled.
+  let untimed = SAMPLING_PERIOD;
   let readings: number[] = [];
   return (written) => {
     if (untimed-- > 0) return evaluate(written);

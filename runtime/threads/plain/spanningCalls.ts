@@ -16,6 +16,7 @@ import { decodeWritable } from "../../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../wire/codec/payloadEncoder.ts";
 import { limitedTo, type PayloadRules } from "../../wire/codec/payloadRules.ts";
 import { MAX_FORWARD_BYTES } from "../../wire/message.ts";
+import { readPath } from "./fieldAccess.ts";
 import type { Entries, OwnedField } from "./ownedField.ts";
 import { comparePositions, SweepRuns, type SweepCall, type SweepRun } from "./sweepRuns.ts";
 
@@ -213,8 +214,12 @@ function shareOf(route: SweepRoute, runs: readonly SweepRun[]): readonly SweepRu
   return route.result === undefined ? [] : [{ position: [0, 0, 0], result: resultOf(route, runs) }];
 }
 
-function resultOf({ result: kind }: SweepRoute, runs: readonly SweepRun[]): unknown {
-  if (kind === "sum") return runs.reduce((sum, { result }) => sum + (result as number), 0);
+function resultOf({ result: kind, counted = [] }: SweepRoute, runs: readonly SweepRun[]): unknown {
+  const sumOf = (path: readonly string[]): number =>
+    runs.reduce((sum, { result }) => sum + (readPath(result, path) as number), 0);
+  if (kind === "sum") return sumOf([]);
+  if (kind === "counts")
+    return { ...(runs[0]?.result as object), ...Object.fromEntries(counted.map((name) => [name, sumOf([name])])) };
   if (kind !== "list") return runs[0]?.result;
   return runs.toSorted((a, b) => comparePositions(a.position, b.position)).flatMap(({ result }) => result);
 }

@@ -34,7 +34,14 @@ export async function startPlain(start: ServiceStart, service: PlainService): Pr
   await findEmptyContext();
   const data = await holdDirectory(start, description);
   const given = partsOfArguments(start.args ?? [], service.parameters, service.unusedArguments);
-  const code = { program, version, constants, frozenRoles: [{ role }], isUnbound: true };
+  const code = {
+    program,
+    version,
+    constants,
+    frozenRoles: [{ role }],
+    isUnbound: true,
+    readsClock: service.readsClock === true,
+  };
   const settings = { ...code, count, threads, log, system, data, given };
   const onOpen = ({ keySettings }: WorkerDescription): void => description.keyInputs.receive(keySettings, log);
   let end: ApplicationEnd;

@@ -83,6 +83,16 @@ describe("after the import of a service", () => {
     await expect(service(Rates, { threads: 1, log })).rejects.toThrow(/changed the time zone .* for RATE of/);
   });
 
+  it.each([
+    ["its time zone", () => void (process.env = { ...env, TZ: "Asia/Kathmandu" }), "TZ has changed"],
+    ["its clock", () => void jest.spyOn(Date, "now").mockReturnValue(0), "has a fake clock"],
+  ])("stops when the application replaces %s", async (_, replace, message) => {
+    const rates = await service(Rates, { threads: 1, log });
+    expect(await rates.isLate(0)).toBe(true);
+    replace();
+    await expect(rates.isLate(0)).rejects.toThrow(message);
+  });
+
   it("refuses a new directory", async () => {
     jest.spyOn(process, "cwd").mockReturnValue(join(process.cwd(), "test"));
     await expect(service(Rates, { threads: 1, log })).rejects.toThrow("changed the directory");

@@ -34,6 +34,19 @@ it("takes an optional handle in the options of a method, and a default before a 
   expect(onPaid.mock.calls).toEqual([[0]]);
 });
 
+it("calls a function of a record on that record", async () => {
+  const payers: string[] = [];
+  const options = {
+    user: "fay",
+    onPaid(): Promise<void> {
+      payers.push(this.user);
+      return Promise.resolve();
+    },
+  };
+  await shop.pay(options);
+  expect(payers).toEqual(["fay"]);
+});
+
 it("refuses a getter beside a handle", async () => {
   const options = Object.defineProperty({ user: "dee", onPaid: jest.fn() }, "late", { get: () => 1, enumerable: true });
   await expect(shop.pay(options)).rejects.toThrow(/late is a getter/);

@@ -30,8 +30,15 @@ import { onlyValueOf, sourceOfTerm, termOf } from "./symbolicValues.ts";
 import type { TermSearch } from "./terms.ts";
 import { encloses, type Scope } from "./uses.ts";
 
-/** `members` is absent if no object is opaque. `blocker` is a use that a copy would not answer like its original. */
-export type CopyOfEntries = { readonly members?: readonly ReadMember[] } | { readonly blocker: ts.Node };
+/** `members` is absent if no object is opaque. */
+export type CopyOfEntries = { readonly members?: readonly ReadMember[] } | CopyBlocker;
+
+export interface CopyBlocker {
+  /** A use that a copy would not answer like its original. */
+  readonly blocker: ts.Node;
+  /** The classes whose instances an export would let Riven copy. */
+  readonly unexported: readonly string[];
+}
 
 const CONTAINERS = new Set(["Array", "Map", "Set"]);
 const CONVERTING = /^[-+*/%<>]/;
@@ -72,9 +79,12 @@ export class EntryCopies {
       for (const code of this.#outer) for (const node of nodesIn(code)) this.#visit(node);
     }
     const blocker = this.#blocker ?? this.#findUnsafeEvaluation();
-    if (blocker !== undefined) return { blocker };
-    for (const owner of [...this.#sent].flatMap((object) => facts.classesOf(object)))
-      if (this.#keepsPrototype(owner)) this.signatures.classes.add(owner);
+    const classes = new Set([...this.#sent].flatMap((object) => facts.classesOf(object)));
+    const unexported = [...classes].filter(
+      (owner) => !this.#keepsPrototype(owner) && this.signatures.isRestorable(owner, true),
+    );
+    if (blocker !== undefined) return { blocker, unexported: unexported.flatMap(({ name }) => name?.text ?? []) };
+    for (const owner of classes) if (this.#keepsPrototype(owner)) this.signatures.classes.add(owner);
     return { members: [...this.#members.values()] };
   }
 

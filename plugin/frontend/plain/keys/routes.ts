@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import { nodesOfKind, type KeyCode } from "../../../../decorators/keyCode.ts";
 import type { KeyTerm } from "../../../../decorators/keyTerm.ts";
 import type { Gathered, PlainRoute, PlainService } from "../../../../decorators/plainService.ts";
+import { holdsHandles } from "../../../../decorators/schemaTests.ts";
 import type { DiagnosticDetails } from "../../../diagnostics/createDiagnostic.ts";
 import { distinctBy } from "../../../model/lists.ts";
 import { lookUp } from "../../../model/lookUp.ts";
@@ -17,7 +18,7 @@ import { reachableFrom } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
-import { EntryCopies } from "./copyableEntries.ts";
+import { EntryCopies, type CopyBlocker } from "./copyableEntries.ts";
 import type { StateHolder } from "./holders.ts";
 import { KeyOwners, type KeyUse } from "./ownership.ts";
 import { Spanning } from "./spanning.ts";
@@ -41,7 +42,7 @@ export class MethodRoutes {
   readonly #owners: KeyOwners;
   readonly #spanning: Spanning;
   /** For a method that only reads, the use of an entry that no copy can answer. */
-  readonly #blockers = new Map<ts.Node, ts.Node>();
+  readonly #blockers = new Map<ts.Node, CopyBlocker>();
 
   constructor(
     private readonly facts: ServiceFacts,
@@ -155,7 +156,7 @@ export class MethodRoutes {
     if (thrower !== undefined)
       this.refusals.report(thrower, "RVN302", "a loop over the entries of all threads may throw halfway", thrower, {
         label: "if this throws, the other threads still go on with their entries",
-        help: "put the body of the loop in a `try`, whose `catch` skips or removes the entry. Or do this step when the entry is stored, and keep its result.",
+        help: "if the loop may go on after a failure, put its body in a `try`. Or do this step when the entry is stored, and keep its result. If the loop must stop at the first failure, let the application call a method for each key.",
       });
     return route;
   }
@@ -271,17 +272,22 @@ export class MethodRoutes {
    * Keeps the caller from computing a key for arguments that the method turns away first, such as too long a text. Such a
    * call uses no entry, so any thread will do.
    */
-  #guarded({ code, scope }: Walked, key: KeyTerm): KeyTerm {
+  #guarded({ name, code, scope }: Walked, key: KeyTerm): KeyTerm {
     const isCostly = (part: KeyCode): boolean => nodesOfKind(part, "call", "call?", "new").length > 0;
     if (!("code" in key) || !isCostly(key.code) || !ts.isBlock(code.body)) return key;
+    // The caller has replaced each handle by a number.
+    const lent = (this.parameters.ofMethods.get(name) ?? []).map(({ described }) => described).filter(holdsHandles);
+    const isOfCaller = (guard: KeyCode): boolean =>
+      sourceOfTerm({ code: guard, source: "" }) === "caller" &&
+      nodesOfKind(guard, "argument").every(([, read]) => lent.every((parameter) => parameter.name !== read));
     const guards: KeyCode[] = [];
     for (const statement of code.body.statements) {
       if (this.#terms.search.usesIn(statement, scope).length > 0) break;
-      if (this.facts.effectsOf(statement).some(({ kind }) => kind === "send" || kind === "sink")) break;
+      if (this.facts.effectsOf(statement).some(({ kind }) => kind === "send")) break;
       if (!ts.isIfStatement(statement) || !leavesFunction(statement.thenStatement)) continue;
       for (const condition of alternativesOf(statement.expression)) {
         const guard = this.#terms.operandOf(condition, scope);
-        if (guard && !isCostly(guard) && sourceOfTerm({ code: guard, source: "" }) === "caller") guards.push(guard);
+        if (guard && !isCostly(guard) && isOfCaller(guard)) guards.push(guard);
       }
     }
     return { ...key, code: guards.reduceRight((rest, guard) => ["if", guard, ["literal", ""], rest], key.code) };
@@ -339,7 +345,7 @@ export class MethodRoutes {
     const isForeign = effects.some(({ kind }) => kind === "foreign") && this.facts.service.options.has("isolated");
     const copied = Object.keys(fields).filter((name) => fields[name] === "entries");
     const copy = new EntryCopies(this.#terms, this.signatures, scope).describe(copied);
-    if ("blocker" in copy) this.#blockers.set(code, copy.blocker);
+    if ("blocker" in copy) this.#blockers.set(code, copy);
     else if (!(isForeign && copied.length > 0) && this.#sharedComparison(code, Object.keys(fields)) === undefined)
       return { kind: "gather", fields, ...this.#namedKeys(uses), ...copy };
     return this.#sweepRoute(code, scope);
@@ -419,7 +425,8 @@ export class MethodRoutes {
           help: "compare a property that identifies the object, such as its name.",
         },
       );
-    const blocker = this.#blockers.get(code);
+    const { blocker, unexported = [] } = this.#blockers.get(code) ?? {};
+    const classes = unexported.map((name) => `\`${name}\``).join(" and ");
     if (isReading)
       return this.refusals.report(
         field,
@@ -429,7 +436,7 @@ export class MethodRoutes {
         {
           label: "these entries lie on all threads",
           related: blocker === undefined ? [] : [{ message: "this needs the original", span: spanOf(blocker, root) }],
-          help: `use only the properties, getters and methods of each entry, and pass those only the arguments of \`${method}\`. Or export the class of the entries, if it has no \`#\` field. Or end the method with the list, as in \`return [...this.${field}.values()].map((entry) => …)\`, and combine that in the application.`,
+          help: `${classes && `export ${classes}. Or `}use only the properties, getters and methods of each entry, and pass those only the arguments of \`${method}\`. Or end the method with the list, as in \`return [...this.${field}.values()].map((entry) => …)\`, and combine that in the application.`,
         },
       );
     if (use.kind !== "key")

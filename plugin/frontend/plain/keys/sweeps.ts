@@ -15,7 +15,7 @@ import { isAccess, isUnused, isUpdate } from "../../desugar/nodes.ts";
 import { callOf, unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import type { ServiceFacts } from "../facts.ts";
-import { accessedName } from "../pointsTo/evaluate.ts";
+import { accessedName, nameOf } from "../pointsTo/evaluate.ts";
 import { isReceived, type SideEffect } from "../pointsTo/heap.ts";
 import { initializerOf, type FunctionCode } from "../serviceClass.ts";
 import { findThrow } from "./mayThrow.ts";
@@ -55,6 +55,8 @@ export class Sweep {
   /** True if the method would not work if it ran once for each entry and step. */
   #needsOneRun = false;
   #split: SweepRoute["split"];
+  /** The properties of a returned record that are counts. */
+  #counted: readonly string[] | undefined;
 
   constructor(
     private readonly terms: TermSearch,
@@ -75,8 +77,7 @@ export class Sweep {
   routeOfListing(code: FunctionCode, scope: Scope): PlainRoute | undefined {
     const route = this.#routeOf(code, scope, false);
     const [field] = this.#looped;
-    const isRepeatable = !this.#readsClock && this.repeated === undefined;
-    const isListing = route?.result === "list" && this.#steps === 1 && isRepeatable;
+    const isListing = route?.result === "list" && this.#steps === 1 && !this.#readsClock;
     return isListing && field !== undefined ? { kind: "concatenate", field } : undefined;
   }
 
@@ -86,10 +87,11 @@ export class Sweep {
 
   #describe(isTimer: boolean): SweepRoute | undefined {
     const results = [...this.#results];
-    const [result, other] = results.filter((kind) => kind === "sum" || kind === "list" || kind === "same");
-    const neutral = { sum: "zero", list: "empty", same: undefined }[result ?? "same"];
+    const [result, other] = results.filter((kind) => kind !== "none" && kind !== "zero" && kind !== "empty");
+    const neutral = { sum: "zero", list: "empty", counts: undefined, same: undefined }[result ?? "same"];
     if (other !== undefined || (neutral !== undefined && results.some((kind) => kind !== result && kind !== neutral)))
       return undefined;
+    if (this.#counted !== undefined && results.length > 1) return undefined;
     const sends = !isTimer && this.#sending.length > 0;
     const split = this.#split;
     const isOrdered = sends || result === "list";
@@ -102,6 +104,7 @@ export class Sweep {
     return {
       kind: "each",
       ...(combined && { result: combined }),
+      ...(this.#counted && { counted: this.#counted }),
       ...(isOrdered && { isOrdered }),
       ...(split && { split }),
     };
@@ -189,12 +192,28 @@ export class Sweep {
     const is = (result: Result): boolean => this.#results.add(result).size > 0;
     if (node === undefined) return is("none");
     if (isZero(node) || isEmptyList(node)) return is(isZero(node) ? "zero" : "empty");
+    if (ts.isObjectLiteralExpression(node) && this.#isRecordOfCounts(node, scope)) return is("counts");
     if (this.#isUniform(node, scope)) return is("same");
     if (this.#isCount(node, scope)) return is("sum");
     if (this.#isListed(node, scope)) return is("list");
     if (ts.isCallExpression(node) && this.terms.search.calleeOf(node, scope))
       return this.#isHelper(node, scope, true, depth);
     return this.#isOperation(node, scope, depth) && is("none");
+  }
+
+  /** Tests for a result such as `{ removed, left: this.sessions.size }`. Each `return` must count the same properties. */
+  #isRecordOfCounts({ properties }: ts.ObjectLiteralExpression, scope: Scope): boolean {
+    const counted: string[] = [];
+    for (const property of properties) {
+      const value = ts.isPropertyAssignment(property) ? property.initializer : property.name;
+      const isData = ts.isPropertyAssignment(property) || ts.isShorthandPropertyAssignment(property);
+      const name = isData ? nameOf(property.name) : undefined;
+      if (name === undefined || value === undefined || !ts.isExpression(value)) return false;
+      if (isZero(value) || this.#isCount(value, scope)) counted.push(name);
+      else if (!this.#isUniform(value, scope)) return false;
+    }
+    if (counted.length === 0) return false;
+    return (this.#counted ??= counted).join() === counted.join();
   }
 
   #variableAt(node: ts.Node): ts.Node | undefined {
@@ -228,7 +247,7 @@ export class Sweep {
   /** Tests for a whole number that is the sum of its values on all threads. */
   #isCount(written: ts.Expression, scope: Scope): boolean {
     const node = unwrapped(written);
-    if (ts.isBinaryExpression(node) && /^[-+]$/.test(node.operatorToken.getText()))
+    if (ts.isBinaryExpression(node) && isSumOrDifference(node))
       return this.#isCount(node.left, scope) && this.#isCount(node.right, scope);
     if (!isAccess(node)) return this.#counters.has(this.#variableAt(node) ?? node);
     if (accessedName(node) === "length") return this.#fillingOf(node.expression, scope) !== undefined;
@@ -394,14 +413,31 @@ function isEmptyList(node: ts.Node): boolean {
   return ts.isArrayLiteralExpression(node) && node.elements.length === 0;
 }
 
-/** Tests for `count++`, or for adding a length or a literal. A sum of fractions would depend on its order. */
+/** Tests for `count++`, or for adding a whole number. A sum of fractions would depend on its order. */
 function isCounting(name: ts.Node, checker: ts.TypeChecker): boolean {
   const { parent } = name;
   if (!isUnused(parent) || ts.isExpressionStatement(parent)) return false;
   if (isUpdate(parent)) return true;
-  if (!ts.isBinaryExpression(parent) || parent.left !== name || parent.operatorToken.getText() !== "+=") return false;
-  const added = unwrapped(parent.right);
-  if (ts.isNumericLiteral(added)) return Number.isSafeInteger(Number(added.text));
-  const isOfLibrary = checker.getSymbolAtLocation(added)?.declarations?.[0]?.getSourceFile().isDeclarationFile === true;
-  return isAccess(added) && isOfLibrary && /^(?:length|size)$/.test(accessedName(added) ?? "");
+  const isAdding = ts.isBinaryExpression(parent) && parent.operatorToken.kind === ts.SyntaxKind.PlusEqualsToken;
+  return isAdding && parent.left === name && isWholeNumber(parent.right, checker);
+}
+
+function isWholeNumber(written: ts.Expression, checker: ts.TypeChecker): boolean {
+  const node = unwrapped(written);
+  const isWhole = (part: ts.Expression): boolean => isWholeNumber(part, checker);
+  if (ts.isNumericLiteral(node)) return Number.isSafeInteger(Number(node.text));
+  if (ts.isConditionalExpression(node)) return isWhole(node.whenTrue) && isWhole(node.whenFalse);
+  if (ts.isBinaryExpression(node)) return isSumOrDifference(node) && isWhole(node.left) && isWhole(node.right);
+  const declaration = checker.getSymbolAtLocation(node)?.declarations?.[0];
+  if (declaration === undefined) return false;
+  if (isAccess(node))
+    return declaration.getSourceFile().isDeclarationFile && /^(?:length|size)$/.test(accessedName(node) ?? "");
+  const isEarlierConstant =
+    (ts.getCombinedNodeFlags(declaration) & ts.NodeFlags.Const) !== 0 && declaration.end <= node.pos;
+  const value = isEarlierConstant && ts.isVariableDeclaration(declaration) ? declaration.initializer : undefined;
+  return value !== undefined && isWhole(value);
+}
+
+function isSumOrDifference({ operatorToken: { kind } }: ts.BinaryExpression): boolean {
+  return kind === ts.SyntaxKind.PlusToken || kind === ts.SyntaxKind.MinusToken;
 }

@@ -127,7 +127,18 @@ export const EVENTS: Cases = {
   ),
 };
 
+const joining = (later: string): Parameters<typeof method> => [
+  "this.clients.set(id, client);",
+  {
+    top: "export class Client { isOpen = true; close() { this.isOpen = false; } label() { return String(this.isOpen); } }",
+    parameters: "client: Client",
+    helpers: `private clients = new Map<string, Client>(); @Ask() later(id: string) { return this.clients.get(id)?.${later}; }`,
+  },
+];
+
 export const WRITES: Cases = {
+  "a stored instance that changes itself": refused("RVN198", ...joining("close()")),
+  "a stored instance that is only read": method(...joining("label()")),
   "a changed reply": refused("RVN198", "const account = await this.db.load(id); return --account.credits;"),
   "a changed part of a port's reply": refused("RVN198", "const { tags } = await this.store.put(id); tags.push(id);"),
   "a reply that a continuation changes": refused(

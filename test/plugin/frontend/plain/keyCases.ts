@@ -301,6 +301,10 @@ export const SEVERAL_KEYS: Cases = {
     "(gather counts entries [a] [b.trim()])",
     "return this.counts.get(a) === this.counts.get(b.trim());",
   ),
+  "a listing that a Set selects": reading(
+    "(concatenate)",
+    "const wanted = new Set<string | number>(list); return [...this.counts.keys()].filter((id) => wanted.has(id));",
+  ),
   "a list of keys": reading(
     "(gather counts keys [id.trim()])",
     "return list.filter((id) => this.counts.has(id.trim()));",

@@ -38,6 +38,19 @@ const CASES: { readonly [title: string]: readonly [expected: string, members: st
     "constructor(given: { pool: { begin(): Promise<{ commit(): Promise<void> }> } }) {}",
     "`begin` returns an object with methods",
   ],
+  "a handle that may answer at once": [
+    "(any)",
+    "@Ask() async time(clock: { now(): number | Promise<number> }) { return await clock.now(); }",
+  ],
+  "an unawaited call of such a handle": [
+    "(any), error RVN197",
+    "@Ask() time(clock: { now(): number | Promise<number> }) { return typeof clock.now(); }",
+  ],
+  "a default that holds state": [
+    "RVN121",
+    "constructor(private all: { next(): number } = [1].values() as never) {}",
+    "make it a field",
+  ],
   "a signal": ["RVN121", "@Ask() run(options: { signal?: AbortSignal }) {}", "`options.signal`"],
 };
 

@@ -20,12 +20,15 @@ class Cart {
   lucky() { return Math.random() < 2; }
   *[Symbol.iterator]() { yield* this.#prices; }
 }
+class Rate { readonly twice = () => this.n * 2; constructor(readonly n: number) {} }
 function createTally() { let count = 0; return { add() { count++; }, isBusy: () => count > 1 }; }`;
 
 const MEMBERS = `
   private carts = new Map<string, Cart>();
   private tallies = new Map<string, ReturnType<typeof createTally>>();
+  private rates = new Map<string, Rate>();
   @Ask() add(id: string, price: number): void {
+    this.rates.set(id, new Rate(price));
     this.carts.getOrInsertComputed(id, () => new Cart(id)).add(price);
     this.tallies.getOrInsertComputed(id, createTally).add();
   }`;
@@ -37,6 +40,7 @@ const reading = (result: string): string =>
   sourceOf(`${MEMBERS} @Ask() read(price: number) { return ${result}; }`, MODULE);
 
 const READ = {
+  "an arrow function of an instance": "this.rates.values().reduce((sum, rate) => sum + rate.twice(), 0)",
   "a getter": "this.carts.values().reduce((sum, cart) => sum + cart.total, 0)",
   "a pattern": `${CARTS}.map(({ name, total }) => ({ name, total })).sort((a, b) => b.total - a.total).slice(0, 2)`,
   "a method with an argument of the call": `${CARTS}.find((cart) => cart.has(price + 1))?.name`,
@@ -62,6 +66,25 @@ const REFUSED = {
 };
 
 const OTHERS = {
+  "counts.ts": sourceOf(`private lists = new Map<string, number[]>();
+    @Ask() add(id: string, n: number): void { this.lists.getOrInsert(id, []).push(n); }
+    @Ask() prune(least: number) {
+      if (least < 0) return { ok: false, removed: 0, left: 0 };
+      let removed = 0;
+      for (const [id, list] of this.lists) {
+        const kept = list.filter((n) => n >= least);
+        const lost = list.length - kept.length;
+        removed += lost;
+        if (kept.length > 0) this.lists.set(id, kept); else this.lists.delete(id);
+      }
+      return { ok: true, removed, left: this.lists.size };
+    }`),
+  "handle.ts": sourceOf(`private hits = new Set<string>();
+    @Ask() hit(path: string, done: () => void): void {
+      if (path.length > 8) { console.warn("Too long."); return; }
+      if (typeof done !== "function") return;
+      this.hits.add(path.toUpperCase());
+    }`),
   "halfway.ts": sourceOf(`private sessions = new Map<string, { meta: { due: number } }>();
     @Ask() open(id: string, session: { meta: { due: number } }): void { this.sessions.set(id, session); }
     @Ask() prune(now: number): void {
@@ -124,6 +147,23 @@ it("computes no key for an argument that a cheap guard turns away", () => {
   const route = serviceOf(verdicts.get("guard.ts")).methods["hit"]?.route;
   const keyOf = (path: string): unknown => route?.kind === "key" && ownerText(route, { values: { path } });
   expect(["short", "much too long", "a!"].map(keyOf)).toEqual(["SHORT", "", "A!"]);
+});
+
+it("tests a guard that logs, but none that looks at a handle", () => {
+  const route = serviceOf(verdicts.get("handle.ts")).methods["hit"]?.route;
+  const keyOf = (path: string): unknown => route?.kind === "key" && ownerText(route, { values: { path, done: 7 } });
+  expect(["short", "much too long"].map(keyOf)).toEqual(["SHORT", ""]);
+});
+
+it("adds the counts in the records that the threads return", async () => {
+  const threads = new SimulatedThreads(OTHERS["counts.ts"], serviceOf(verdicts.get("counts.ts")), 2);
+  for (const [n, id] of ["a", "b", "c", "d", "a", "d", "e"].entries()) await threads.call("add", { id, n });
+  const prune = async (least: number): Promise<unknown> =>
+    JSON.parse((JSON.parse(await threads.call("prune", { least })) as string[])[0] ?? "");
+  expect([await prune(-1), await prune(4)]).toEqual([
+    { ok: false, removed: 0, left: 0 },
+    { ok: true, removed: 4, left: 3 },
+  ]);
 });
 
 it("advises to write a key last that a patch could overwrite", () => {

@@ -10,4 +10,8 @@ export class Rates {
   @Ask() read(): readonly unknown[] {
     return [RATE, this.initial, env["RIVEN_TEST_RATE"]];
   }
+
+  @Ask() isLate(time: number): boolean {
+    return Date.now() > time;
+  }
 }

@@ -27,6 +27,7 @@ const services: BuiltServices = {
   plain: {
     Game: {
       role: Game,
+      readsClock: true,
       keyed: ["rooms"],
       drawsKeys: true,
       parameters: [
@@ -107,4 +108,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 0b80790e
+// riven checksum cf8f7618

@@ -31,9 +31,9 @@ import type { TermSearch } from "./terms.ts";
 import { encloses, type Scope } from "./uses.ts";
 
 /** `members` is absent if no object is opaque. */
-export type CopyOfEntries = { readonly members?: readonly ReadMember[] } | CopyBlocker;
+export type CopyOfEntries = { readonly members?: readonly ReadMember[] } | UncopiedUse;
 
-export interface CopyBlocker {
+export interface UncopiedUse {
   /** A use that a copy would not answer like its original. */
   readonly blocker: ts.Node;
   /** The classes whose instances an export would let Riven copy. */

@@ -9,11 +9,10 @@
  * Set is both a holder and keyed.
  */
 import { ts } from "ts-morph";
-import { cached } from "../../../model/lookUp.ts";
-import { baseOf, isAccess, isAssignment, isErased, isStatic } from "../../desugar/nodes.ts";
+import { baseOf, isAccess, isAssignment } from "../../desugar/nodes.ts";
 import { unwrapped } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
-import { accessedName, nameOf, type PointsTo } from "../pointsTo/evaluate.ts";
+import { accessedName, type PointsTo } from "../pointsTo/evaluate.ts";
 import { ELEMENTS, type AbstractObject, type EffectKind, type Phase, type SideEffect } from "../pointsTo/heap.ts";
 import { ownerOf } from "../pointsTo/variables.ts";
 import { membersOf, type ServiceClass } from "../serviceClass.ts";

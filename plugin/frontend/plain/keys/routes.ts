@@ -18,7 +18,7 @@ import { reachableFrom } from "../pointsTo/heap.ts";
 import type { Refusals } from "../refusals.ts";
 import { codeOf, isCode, type FunctionCode } from "../serviceClass.ts";
 import type { ServiceSignatures } from "../signatures.ts";
-import { EntryCopies, type CopyBlocker } from "./copyableEntries.ts";
+import { EntryCopies, type UncopiedUse } from "./copyableEntries.ts";
 import type { StateHolder } from "./holders.ts";
 import { KeyOwners, type KeyUse } from "./ownership.ts";
 import { Spanning } from "./spanning.ts";
@@ -42,7 +42,7 @@ export class MethodRoutes {
   readonly #owners: KeyOwners;
   readonly #spanning: Spanning;
   /** For a method that only reads, the use of an entry that no copy can answer. */
-  readonly #blockers = new Map<ts.Node, CopyBlocker>();
+  readonly #blockers = new Map<ts.Node, UncopiedUse>();
 
   constructor(
     private readonly facts: ServiceFacts,

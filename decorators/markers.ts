@@ -7,7 +7,15 @@ import { ambient } from "./ambient.ts";
 import type { AnyClass, RoleClass } from "./binding.ts";
 import { callerFile } from "./callerFile.ts";
 import { callRecorder } from "./callRecorder.ts";
-import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
+import {
+  ancestorsOf,
+  declaringMarks,
+  marksToExtend,
+  memberName,
+  type Marks,
+  type MemberContext,
+  type Environment,
+} from "./metadata.ts";
 import type {
   RoleDescription,
   OnOptions,
@@ -61,7 +69,10 @@ export function markRole(
   return (target, context) => {
     const description = { name: context?.name ?? declaredName(target), ...kind };
     const recorded = callRecorder()?.recordClass(target as never, description.name);
-    const loadedIn = kind.isService ? { env: { ...process.env }, cwd: process.cwd() } : undefined;
+    // A project need not have the types of Node.
+    const { process } = globalThis as { process?: { readonly env: Environment; cwd(): string } };
+    const loadedIn =
+      kind.isService && process !== undefined ? { env: { ...process.env }, cwd: process.cwd() } : undefined;
     marksToExtend(decorator, target, context).role = { description, prototype: target.prototype, file, loadedIn };
     const complete = (): void => {
       recordMembers(recorded ?? target);

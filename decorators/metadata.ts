@@ -14,6 +14,8 @@ const metadataSymbol: symbol = typeof known === "symbol" ? known : Symbol.for("S
 if (known === undefined) Object.defineProperty(Symbol, "metadata", { value: metadataSymbol, configurable: true });
 
 /** The symbol is registered so that two copies of this package in one process share it. */
+export type Environment = { [name: string]: string | undefined };
+
 const MARKS = Symbol.for("riven.marks");
 
 /** The marks of one class declaration. Members appear in the order of decoration. */
@@ -24,7 +26,7 @@ export interface Marks {
         readonly description: RoleDescription;
         readonly prototype: unknown;
         readonly file: string | undefined;
-        readonly loadedIn: { readonly env: NodeJS.ProcessEnv; readonly cwd: string } | undefined;
+        readonly loadedIn: { readonly env: Environment; readonly cwd: string } | undefined;
       }
     | undefined;
   readonly triggers: Map<string, Trigger>;

@@ -33,7 +33,7 @@ const PROGRAMS = [
   {
     program: "a plain service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts", "Visits"),
-    bound: 12_500,
+    bound: 13_000,
     without:
       /^runtime\/(parts\/(?!callbacks)|host\/activations|tcp\/|client\/(?!notSent))|findMismatch|^(tools|plugin)\//,
   },

@@ -9,5 +9,5 @@ export function declare(command: RivenCommand): void {
     )
     .option("--stdio", "accepted for compatibility; the server always uses standard input and output")
     .option("--clientProcessId <pid>", "exit when the editor process with this id exits")
-    .addHelpText("after", "\nExample command for an editor's settings:\n  npx riven lsp --stdio");
+    .addHelpText("after", "\nExample command for an editor's settings:\n  npx --no -- riven lsp --stdio");
 }

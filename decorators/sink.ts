@@ -183,7 +183,9 @@ function wrap(target: unknown, receiver: unknown, findReplacement?: () => unknow
 const NO_RESULT = wrap(undefined, undefined);
 
 /** A look-up such as `names[m.key]` yields one of these for the key `constructor` or `toString`. */
-const INHERITED = new Set(Object.getOwnPropertyNames(Object.prototype).map((name): unknown => Reflect.get({}, name)));
+const INHERITED = new Set(
+  Object.values(Object.getOwnPropertyDescriptors(Object.prototype)).map(({ value }): unknown => value),
+);
 
 function isCallback(argument: unknown): boolean {
   return typeof argument === "function" && !(TARGET in argument) && !INHERITED.has(argument);

@@ -3,7 +3,7 @@ import type { KeyObject } from "node:crypto";
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
 import { gunzipSync } from "node:zlib";
 import { startWithoutPreloads } from "../../decorators/nodeOptions.ts";
-import { exportConditions } from "../host/exportConditions.ts";
+import { flagsOfWorker } from "../host/exportConditions.ts";
 import { clearInterval, now, queueMicrotask, setInterval } from "./realTime.ts";
 import type {
   EncodedOperands,
@@ -89,12 +89,11 @@ class PoolWorker {
 
   constructor(program: string, answers: Int32Array, onEnd: () => void) {
     const { port1, port2 } = new MessageChannel();
-    const conditions = exportConditions().map((condition) => `--conditions=${condition}`);
-    // The application's loaders and preloads are of no use here. Node warns of the way in which packages are imported.
+    // Node warns of the way in which packages are imported.
     const source = gunzipSync(Buffer.from(program, "base64")).toString();
     const options = {
       eval: true,
-      execArgv: [...conditions, "--no-warnings"],
+      execArgv: [...flagsOfWorker(), "--no-warnings"],
       workerData: { port: port2, answers } satisfies PoolSetup,
       transferList: [port2],
     };

@@ -4,7 +4,7 @@ import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
-import { exportConditions } from "../host/exportConditions.ts";
+import { flagsOfWorker } from "../host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { printOutput } from "./consoleOutput.ts";
@@ -169,8 +169,7 @@ function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Wor
   return new Worker(entry, {
     workerData: { riven: setup, program },
     transferList: [setup.reports, ...setup.ports.filter((port) => port !== undefined)],
-    // The program is compiled and bound, so a worker needs none of the main thread's loaders.
-    execArgv: ["--enable-source-maps", ...exportConditions().map((name) => `--conditions=${name}`)],
+    execArgv: ["--enable-source-maps", ...flagsOfWorker()],
     env: environmentOfThread(),
   });
 }

@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { extname } from "node:path";
-import { Worker } from "node:worker_threads";
+import { MessageChannel, Worker } from "node:worker_threads";
 import type { LinkedProgram } from "../../plugin/link/link.ts";
 import type { linkWorker } from "../../plugin/link/linkWorker.ts";
 
@@ -13,13 +13,14 @@ export interface EarlyLink extends AsyncDisposable {
   readonly program: Promise<LinkedProgram | undefined>;
 }
 
-export function linkEarly(...workerData: Parameters<typeof linkWorker>): EarlyLink {
-  const thread = new Worker(new URL(`linkThread${extname(import.meta.url)}`, import.meta.url), { workerData });
+export function linkEarly(...operands: Parameters<typeof linkWorker>): EarlyLink {
+  // Under `--watch`, Node posts messages of its own to a worker's parent.
+  const { port1, port2: port } = new MessageChannel();
+  const entry = new URL(`linkThread${extname(import.meta.url)}`, import.meta.url);
+  const thread = new Worker(entry, { workerData: { operands, port }, transferList: [port] });
+  const linked = once(port1, "message").then(([program]) => program as LinkedProgram);
   return {
-    program: once(thread, "message").then(
-      ([program]) => program as LinkedProgram,
-      () => undefined,
-    ),
+    program: Promise.race([linked, once(thread, "error").then(() => undefined)]),
     async [Symbol.asyncDispose]() {
       await thread.terminate();
     },

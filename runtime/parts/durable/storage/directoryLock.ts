@@ -13,6 +13,7 @@ import { once } from "node:events";
 import {
   closeSync,
   constants,
+  existsSync,
   lstatSync,
   mkdirSync,
   mkdtempSync,
@@ -32,6 +33,7 @@ import { hasCode } from "./errorCodes.ts";
 const LOCK = "@lock";
 /** A portable socket address has at most 103 bytes. Node truncates longer ones silently. */
 const LONGEST_DIRECTORY_BYTES = 60;
+const OPEN_FILES = "/proc/self/fd";
 /** Node passes these flags of libuv on to Windows, but does not export them. */
 const [UV_FS_O_EXLOCK, UV_FS_O_TEMPORARY] = [0x1000_0000, 0x40];
 
@@ -127,6 +129,11 @@ async function isListening(path: string): Promise<boolean> {
 /** Calls `work` with a path to the directory that is short enough for socket addresses. */
 async function withShortPath(directory: string, work: (path: string) => Promise<void>): Promise<void> {
   if (Buffer.byteLength(directory) <= LONGEST_DIRECTORY_BYTES) return work(directory);
+  // This needs no other writable directory.
+  if (existsSync(OPEN_FILES)) {
+    const descriptor = openSync(directory, "r");
+    return work(join(OPEN_FILES, String(descriptor))).finally(() => closeSync(descriptor));
+  }
   const links = mkdtempSync("/tmp/riven-lock-"); // TMPDIR may be too long as well
   try {
     symlinkSync(resolve(directory), join(links, "data"));

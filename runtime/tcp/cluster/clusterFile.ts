@@ -104,20 +104,23 @@ const ADDRESS = /^(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})$/i;
 /** @throws Error that names the file and its first problem. */
 export function readClusterFile(path: string): ClusterFile {
   let json: unknown;
+  let text: string | undefined;
   try {
     // The decoder skips a byte order mark. Without `fatal`, it would replace the letters of another encoding.
-    json = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path)));
+    text = new TextDecoder("utf-8", { fatal: true }).decode(readFileSync(path));
+    json = JSON.parse(text);
   } catch (error) {
-    throw new Error(`The cluster file ${path} ${describeUnreadable(error as Error)}.`, { cause: error });
+    throw new Error(`The cluster file ${path} ${describeUnreadable(error as Error, text)}.`, { cause: error });
   }
   return checkClusterFile(json, path);
 }
 
-function describeUnreadable({ code, syscall, message }: NodeJS.ErrnoException): string {
+function describeUnreadable({ code, syscall, message }: NodeJS.ErrnoException, text: string | undefined): string {
   if (code === "ENOENT")
     return "does not exist; riven deploy writes one, and riven up keeps one in .riven-local while it runs";
   if (syscall !== undefined) return `cannot be read: ${message}`;
-  return `must be JSON, saved as UTF-8 and not as UTF-16 or in a code page: ${message}`;
+  if (text === undefined || text.includes("\0")) return "must be saved as UTF-8 and not as UTF-16 or in a code page";
+  return `must be JSON, which has no comments and no trailing commas: ${message}`;
 }
 
 /** @throws Error that names `source` and the first problem. */

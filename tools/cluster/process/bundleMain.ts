@@ -82,7 +82,10 @@ export async function runBundle(program: BuiltProgram, args: readonly string[], 
     if (printed !== "") process.stdout.write(`${printed}\n`);
     return failed ? 1 : 0;
   } catch (error) {
-    process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`);
+    const text = error instanceof Error ? error.message : String(error);
+    if (args.includes("--json"))
+      process.stdout.write(`${JSON.stringify({ ok: false, error: text, result: null }, null, 2)}\n`);
+    else process.stderr.write(`error: ${text}\n`);
     return 2;
   } finally {
     await flushOutput(isServer);

@@ -36,3 +36,10 @@ it.each([
 ])("names the encoding when it refuses a file in %s", (_, bytes) => {
   expect(() => read(bytes)).toThrow("saved as UTF-8 and not as UTF-16");
 });
+
+it.each([text.replace(/}\s*$/, ",}"), `// The cluster.\n${text}`])(
+  "names the syntax of a file that is no JSON",
+  (edited) => {
+    expect(() => read(Buffer.from(edited))).toThrow(/must be JSON, which has no comments and no trailing commas: /);
+  },
+);

@@ -12,7 +12,7 @@ import type { Span } from "../../model/span.ts";
 import { specifiersIn } from "../../loader/findSources.ts";
 import { folderWith } from "../../loader/folderWith.ts";
 import { nearestConfig } from "../config/nearestConfig.ts";
-import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
+import { installedTypeScript, optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
 import {
   findModule,
   hasService,
@@ -227,9 +227,11 @@ export function readConfig(
       ? ts.parseJsonConfigFileContent(read.config, ts.sys, dirname(configFile), undefined, configFile)
       : undefined;
   const errors = read.error === undefined ? (parsed?.errors ?? []) : [read.error];
+  const newer = (installedTypeScript(root) ?? 0) > 6 ? errors.filter(namesNewerEdition) : [];
+  if (parsed !== undefined && newer.length > 0) useLatestEdition(parsed.options);
   // A project may list no files, because Riven finds them itself.
   const serious = errors.filter(
-    (error) => error.category === ts.DiagnosticCategory.Error && !NO_INPUTS.has(error.code),
+    (error) => error.category === ts.DiagnosticCategory.Error && !NO_INPUTS.has(error.code) && !newer.includes(error),
   );
   const first = serious[0];
   if (first !== undefined || parsed === undefined) {
@@ -261,6 +263,20 @@ function isAmbient(path: string): boolean {
   if (text === undefined) return false;
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
   return !ts.isExternalModule(file) || file.statements.some(ts.isModuleDeclaration);
+}
+
+/** TypeScript's code for a value that an option does not have. */
+const UNKNOWN_VALUE = 6046;
+
+/** Tests for a `target` or a `lib` that Riven's own TypeScript does not know, such as `es2026`. */
+function namesNewerEdition({ code, messageText }: ts.Diagnostic): boolean {
+  return code === UNKNOWN_VALUE && /'--(?:target|lib)'/.test(ts.flattenDiagnosticMessageText(messageText, " "));
+}
+
+/** The parser has dropped the values that it does not know. */
+function useLatestEdition(options: ts.CompilerOptions): void {
+  options.target ??= ts.ScriptTarget.ES2025;
+  options.lib = [...(options.lib ?? ["lib.dom.d.ts"]), "lib.esnext.d.ts"];
 }
 
 /** TypeScript's codes for a configuration without input files. */

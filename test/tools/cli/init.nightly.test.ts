@@ -95,6 +95,15 @@ test("uses .js imports if the project requires them, and omits the plugin for Ty
   expect(read("protocols/first/rewritten/index.ts")).toContain('from "./notes.main.js"');
 });
 
+test.each([
+  ["esnext", true],
+  ["es2024", false],
+])("says whether tsc would leave decorators in for the target %s", async (target, keeps) => {
+  write("package.json", manifest("7.0.2"));
+  write("tsconfig.json", JSON.stringify({ compilerOptions: { target } }));
+  expect((await inFolder("init")).out.includes("tsc leaves decorators in its output")).toBe(keeps);
+});
+
 test("writes nothing if a configuration file is missing or malformed", async () => {
   expect(await inFolder("init")).toMatchObject({
     exitCode: 2,

@@ -32,7 +32,7 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
   const path = existingFolder(folder, io.cwd);
   const standard = existsSync(join(path, "src")) ? "src/notes" : "notes";
   const example = options.example === false ? undefined : (options.example ?? standard);
-  const { changes, hasPlugins } = planInit(path, { example, version: io.version });
+  const { changes, hasPlugins, keepsDecorators } = planInit(path, { example, version: io.version });
   const dryRun = options.dryRun === true;
   if (!dryRun) writeFiles(changes, path);
   const place = (file: string): string => displayPath(join(path, file), io.cwd);
@@ -49,8 +49,12 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
   if (application !== undefined) steps.push(...exampleSteps(place(application.path), path));
   const next = dryRun || changes.length === 0 ? "" : renderSteps(steps) + editorStep(hasPlugins);
   const result = { dryRun, written: changes.map((change) => place(change.path)) };
-  return { text: text + next, result };
+  return { text: text + next + (keepsDecorators ? KEEPS_DECORATORS : ""), result };
 }
+
+const KEEPS_DECORATORS =
+  "\n\nCompiling:\n  With the target esnext, tsc leaves decorators in its output, and Node cannot run them.\n" +
+  '  To run that output, set "target": "es2024" and "lib": ["esnext"] in tsconfig.json.';
 
 type Step = readonly [command: string, purpose: string];
 

@@ -1,6 +1,7 @@
 /** Computes the changes that `riven init` makes to a project, without writing them. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { ts } from "ts-morph";
 import {
   compilerOptionsIn,
   defaultEnding,
@@ -26,6 +27,8 @@ export interface InitPlan {
   readonly changes: readonly Change[];
   /** True if the project's TypeScript can load the editor plugin. */
   readonly hasPlugins: boolean;
+  /** True if `tsc` would leave the decorators in its output, with the project's own settings. */
+  readonly keepsDecorators: boolean;
 }
 
 export interface InitOptions {
@@ -54,7 +57,9 @@ export function planInit(folder: string, { example, version }: InitOptions): Ini
     ...(hasPlugins ? chooseTypeScript(folder) : []),
     ...(example === undefined ? [] : addExample(folder, example, declared["type"] === "module")),
   ];
-  return { changes, hasPlugins };
+  const { target, experimentalDecorators } = compilerOptionsIn(join(folder, example ?? "src"));
+  const isLowered = target !== ts.ScriptTarget.ESNext || experimentalDecorators === true;
+  return { changes, hasPlugins, keepsDecorators: !isLowered };
 }
 
 const DEPENDENCIES = ["dependencies", "devDependencies", "peerDependencies", "optionalDependencies"];
@@ -78,22 +83,29 @@ function supportsPlugins(folder: string, manifest: { readonly [key: string]: unk
   return major !== undefined && Number(major) < 7;
 }
 
+/** `esnext` as the target would leave decorators in the output, which Node cannot run. */
 const NEW_CONFIG = `{
   "compilerOptions": {
-    "target": "es2022",
+    "target": "es2024",
+    "lib": ["esnext", "dom"],
     "module": "nodenext",
     "strict": true,
-    "allowImportingTsExtensions": true,
-    "noEmit": true,
+    "rewriteRelativeImportExtensions": true,
+    "rootDir": ".",
+    "outDir": "dist",
     "skipLibCheck": true
   }
 }
 `;
 
-/** Lists Node's types if they are installed. From version 6, TypeScript no longer finds them by itself. */
+/** Lists Node's types if they are installed, in place of the browser's, which only declare `console` and the timers. */
 function newConfig(folder: string): string {
-  const needsList = installedTypeScript(folder) !== 5 && folderWith("node_modules/@types/node", folder) !== undefined;
-  return needsList ? withValue(NEW_CONFIG, ["compilerOptions", "types"], ["node"]) : NEW_CONFIG;
+  if (folderWith("node_modules/@types/node", folder) === undefined) return NEW_CONFIG;
+  return withValue(
+    withValue(NEW_CONFIG, ["compilerOptions", "lib"], ["esnext"]),
+    ["compilerOptions", "types"],
+    ["node"],
+  );
 }
 
 /**

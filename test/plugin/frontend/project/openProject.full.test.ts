@@ -42,6 +42,19 @@ describe("openProject", () => {
     expect(diagnosticsOf(scratch).map(({ message }) => message)).toEqual(["`store.ts` is saved as UTF-16"]);
   });
 
+  it.each([
+    ["7.1.2", []],
+    ["6.0.3", ["RVN400"]],
+  ])("leaves an edition that it does not know to TypeScript %s", (version, codes) => {
+    write({
+      "base.json": JSON.stringify({ compilerOptions: { target: "es2026", lib: ["es2026"] } }),
+      "tsconfig.json": JSON.stringify({ extends: "./base.json" }),
+      "node_modules/typescript/package.json": JSON.stringify({ version }),
+      "store.ts": role("Store"),
+    });
+    expect(openProject(scratch).diagnostics?.map(({ code }) => code) ?? []).toEqual(codes);
+  });
+
   it("opens the voting sample with the repository's compiler options", () => {
     const result = openProject(join(repository, "samples/voting"));
     if (result.diagnostics !== undefined) throw new Error(JSON.stringify(result.diagnostics));

@@ -1,10 +1,18 @@
-import pc from "picocolors";
+import { styleText } from "node:util";
 
-export type Colours = ReturnType<typeof pc.createColors>;
+const STYLES = ["bold", "dim", "red", "green", "yellow", "blue", "cyan"] as const;
+
+export type Colours = Readonly<Record<(typeof STYLES)[number], (text: string) => string>> & {
+  readonly isColorSupported: boolean;
+};
 
 /** Returns the colour functions. If `enabled` is false, they return their input unchanged. */
 export function coloursFor(enabled: boolean): Colours {
-  return pc.createColors(enabled);
+  const paints = STYLES.map((style) => [
+    style,
+    (text: string): string => (enabled ? styleText(style, text, { validateStream: false }) : text),
+  ]);
+  return { ...Object.fromEntries(paints), isColorSupported: enabled } as Colours;
 }
 
 /** The width of terminal output, in columns. */

@@ -47,9 +47,9 @@ export async function createBundle(sources: BundleSources): Promise<Bundle> {
   return { text, sourceMap, build, locating: listLocating(inputs), metafile };
 }
 
-/** Lets the monitor serve the default registry of a bundled copy of `prom-client`. Any other module stays as it is. */
+/** Lets the monitor serve the default registry of a bundled client of Prometheus. Any other module stays as it is. */
 function withServedMetrics(path: string, text: string): string {
-  if (!/[\\/]prom-client[\\/]index\.js$/.test(path)) return text;
+  if (!/[\\/](?:prom-client|@prometheus-io[\\/]client)[\\/]index\.js$/.test(path)) return text;
   const registries = JSON.stringify(ownModule("runtime/tcp/process/defaultRegistries"));
   return `${text}\nrequire(${registries}).addBundledRegistry(exports.register);\n`;
 }

@@ -45,8 +45,8 @@ const nodeModules: Plugin = {
     builder.onResolve({ filter: /^node:/ }, ({ path, importer }) =>
       importer.includes("node_modules") ? undefined : { path, namespace: "builtin" },
     );
-    // Only servers and load generators use these.
-    builder.onResolve({ filter: /^(?:prom-client|hdr-histogram-js)$/ }, ({ path }) => ({ path, namespace: "omitted" }));
+    // Only servers use this.
+    builder.onResolve({ filter: /^@prometheus-io\/client$/ }, ({ path }) => ({ path, namespace: "omitted" }));
     builder.onLoad({ filter: /./, namespace: "omitted" }, () => ({ contents: "module.exports = {};" }));
     builder.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
       resolveDir: ENGINE,

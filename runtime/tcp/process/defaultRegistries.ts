@@ -1,12 +1,12 @@
 /**
- * Finds the default registry of each copy of `prom-client`. A project that uses another version than Riven has a copy of
- * its own, and records its metrics there.
+ * Finds the default registry of each copy of `@prometheus-io/client`, and of its predecessor `prom-client`. A project that
+ * uses another version than Riven has a copy of its own, and records its metrics there.
  */
 import { Module } from "node:module";
-import type { Registry } from "prom-client";
+import type { Registry } from "@prometheus-io/client";
 
 /** Matches the path of the package's main module. */
-const PROM_CLIENT = /[\\/]prom-client[\\/]index\.js$/;
+const PROM_CLIENT = /[\\/](?:prom-client|@prometheus-io[\\/]client)[\\/]index\.js$/;
 
 const bundled: Registry[] = [];
 

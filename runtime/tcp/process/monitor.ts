@@ -1,7 +1,7 @@
 /** Serves `/livez`, `/readyz` and `/metrics`. The metrics read the runtime's counters at scrape time. */
 import { createServer } from "node:http";
 import type { Server, Socket } from "node:net";
-import type { Registry as MetricRegistry } from "prom-client";
+import type { Registry as MetricRegistry } from "@prometheus-io/client";
 import { nodeIncarnation } from "../cluster/agreement.ts";
 import { type ClusterProcess, isLoopback, parseAddress } from "../cluster/clusterFile.ts";
 import { listenOn, type Address, type Security } from "../transport/connection.ts";
@@ -144,7 +144,8 @@ function whyNotReady({ suspension }: Monitored): string {
 
 /** @throws Error when the port is unavailable. */
 export async function startMonitor(address: Address, security: Security, process: () => Monitored): Promise<Monitor> {
-  const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics, register } = await import("prom-client"); // clients never load it
+  const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics, register } =
+    await import("@prometheus-io/client"); // clients never load it
   if (standardMetrics === undefined) {
     standardMetrics = new Registry();
     collectDefaultMetrics({ register: standardMetrics, eventLoopMonitoringPrecision: 100 });

@@ -1,4 +1,4 @@
-import { build, type Histogram } from "hdr-histogram-js";
+import { createHistogram, type RecordableHistogram } from "node:perf_hooks";
 
 /** Longer latencies are clamped to this value. */
 const LONGEST_MICROSECONDS = 60_000_000;
@@ -22,14 +22,14 @@ export interface LatencySummary {
 
 /** Counts commands and their latencies, from {@link begin} to {@link end}. */
 export class LoadMeter {
-  #histogram: Histogram | undefined;
+  #histogram: RecordableHistogram | undefined;
   #begun = 0;
   #last = 0;
   #longestPause = 0;
 
   /** Discards the warm-up measurements and begins the window. */
   begin(): void {
-    this.#histogram = createHistogram();
+    this.#histogram = createHistogram({ highest: LONGEST_MICROSECONDS });
     this.#begun = performance.now();
     this.#last = this.#begun;
     this.#longestPause = 0;
@@ -38,7 +38,7 @@ export class LoadMeter {
   /** Records the latency of a completed command. */
   record(milliseconds: number): void {
     this.#pauseEnds(performance.now());
-    this.#histogram?.recordValue(Math.min(Math.max(1, Math.round(milliseconds * 1000)), LONGEST_MICROSECONDS));
+    this.#histogram?.record(Math.min(Math.max(1, Math.round(milliseconds * 1000)), LONGEST_MICROSECONDS));
   }
 
   /**
@@ -56,12 +56,12 @@ export class LoadMeter {
     return {
       seconds,
       longestPauseSeconds: this.#longestPause / 1000,
-      commands: histogram.totalCount,
-      commandsPerSecond: histogram.totalCount / seconds,
+      commands: histogram.count,
+      commandsPerSecond: histogram.count / seconds,
       latency: {
-        p50Microseconds: histogram.getValueAtPercentile(50),
-        p99Microseconds: histogram.getValueAtPercentile(99),
-        maxMicroseconds: histogram.maxValue,
+        p50Microseconds: histogram.percentile(50),
+        p99Microseconds: histogram.percentile(99),
+        maxMicroseconds: histogram.max,
       },
     };
   }
@@ -70,12 +70,4 @@ export class LoadMeter {
     if (now - this.#last > this.#longestPause) this.#longestPause = now - this.#last;
     this.#last = now;
   }
-}
-
-function createHistogram(): Histogram {
-  return build({
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: LONGEST_MICROSECONDS,
-    numberOfSignificantValueDigits: 3,
-  });
 }

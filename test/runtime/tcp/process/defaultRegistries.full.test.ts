@@ -1,4 +1,4 @@
-/** Scrapes a process whose project has its own copy of prom-client, as it has with another version than Riven's. */
+/** Scrapes a process whose project has its own copies of both clients of Prometheus. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, rmSync } from "node:fs";
@@ -11,9 +11,12 @@ import { until } from "../transport/network.ts";
 import { LocalCluster } from "./localCluster.ts";
 
 const folder = join(process.cwd(), "test/.tmp", `metrics-${String(process.pid)}`);
+const BOTH = /^(?=.*\nof_the_author 7\n)(?=.*\nof_the_successor 8\n)/s;
 const NAME = "counters";
 const RUN = `import { Gauge } from "prom-client";
-new Gauge({ name: "of_the_author", help: "A metric of another copy." }).set(7);
+import { Counter } from "@prometheus-io/client";
+new Gauge({ name: "of_the_author", help: "A metric of the older package." }).set(7);
+new Counter({ name: "of_the_successor", help: "A metric of another copy." }).inc(8);
 export { default } from "../../fixtures/counter/run.ts";`;
 const MAIN = `import { startNode } from "riven/runtime";
 import rewritten from "../../fixtures/counter/rewritten/index.ts";
@@ -24,7 +27,8 @@ await startNode({ system, rewritten, process: "${NAME}", cluster, data, insecure
 let cluster: LocalCluster;
 beforeAll(() => {
   writeFiles(folder, { "run.ts": RUN, "main.ts": MAIN });
-  cpSync("node_modules/prom-client", join(folder, "node_modules/prom-client"), { recursive: true });
+  for (const name of ["prom-client", "@prometheus-io/client"])
+    cpSync(join("node_modules", name), join(folder, "node_modules", name), { recursive: true });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 beforeEach(async () => {
@@ -46,7 +50,7 @@ async function scrape(args: readonly string[]): Promise<string> {
 
 it("serves the project's metrics from startNode", async () => {
   const args = ["--import", "tsx", join(folder, "main.ts"), cluster.path, cluster.dataOf(NAME)];
-  expect(await scrape(args)).toMatch(/^of_the_author 7$/m);
+  expect(await scrape(args)).toMatch(BOTH);
 });
 
 it("serves the project's metrics from a bundle", async () => {
@@ -55,5 +59,5 @@ it("serves the project's metrics from a bundle", async () => {
   const { text } = await createBundle({ modulePath, rewrittenPath, schema: undefined, tsconfig: undefined });
   writeFiles(folder, { "bundle.mjs": text });
   const options = ["--cluster", cluster.path, "--data", cluster.dataOf(NAME), "--insecure-loopback"];
-  expect(await scrape([join(folder, "bundle.mjs"), "start", NAME, ...options])).toMatch(/^of_the_author 7$/m);
+  expect(await scrape([join(folder, "bundle.mjs"), "start", NAME, ...options])).toMatch(BOTH);
 });

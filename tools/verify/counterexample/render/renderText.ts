@@ -1,5 +1,5 @@
 /** Renders a diagram for the terminal. */
-import type { Colors as Colours } from "picocolors/types.js";
+import type { Colours } from "../../../../plugin/diagnostics/index.ts";
 import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
 import { fit, fold, linesOf, textOf } from "./fit.ts";
 import { stripVTControlCharacters } from "node:util";

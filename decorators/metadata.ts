@@ -14,9 +14,9 @@ const metadataSymbol: symbol = typeof known === "symbol" ? known : Symbol.for("S
 if (known === undefined) Object.defineProperty(Symbol, "metadata", { value: metadataSymbol, configurable: true });
 
 /** The symbol is registered so that two copies of this package in one process share it. */
-export type Environment = { [name: string]: string | undefined };
-
 const MARKS = Symbol.for("riven.marks");
+
+export type Environment = { [name: string]: string | undefined };
 
 /** The marks of one class declaration. Members appear in the order of decoration. */
 export interface Marks {

@@ -29,7 +29,7 @@ export { writeEmitted } from "./emit/output/writeEmitted.ts";
 export { type EmittedFile, isGenerated, mentionsMarker } from "./emit/text/emittedFile.ts";
 export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
-export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
+export { installedTypeScript, keepsDecorators, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
 export { folderWith } from "./loader/folderWith.ts";
 export { nearestConfig } from "./frontend/config/nearestConfig.ts";
 export { PLAN_FILE, findModule, hasService, isNamed, seemsToDeclareRole } from "./frontend/config/protocolFolder.ts";

@@ -81,6 +81,11 @@ export function needsMtsInCommonJs(options: CompilerOptions): boolean {
   return options[HAS_FORMATS] === true && options.verbatimModuleSyntax === true;
 }
 
+/** Tests whether `tsc` leaves decorators in its output, which Node cannot run. */
+export function keepsDecorators({ target, experimentalDecorators }: CompilerOptions): boolean {
+  return target === ts.ScriptTarget.ESNext && experimentalDecorators !== true;
+}
+
 /** Tests whether the `.ts` files of a folder become CommonJS. Without the folder, only the options decide. */
 export function emitsCommonJs(options: CompilerOptions, folder: string | undefined): boolean {
   if (options[HAS_FORMATS] !== true || folder === undefined) return options.module === ts.ModuleKind.CommonJS;

@@ -1,12 +1,12 @@
 /** Computes the changes that `riven init` makes to a project, without writing them. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { ts } from "ts-morph";
 import {
   compilerOptionsIn,
   defaultEnding,
   folderWith,
   installedTypeScript,
+  keepsDecorators,
   nearestConfig,
   needsMtsInCommonJs,
 } from "../../../plugin/internal.ts";
@@ -57,9 +57,8 @@ export function planInit(folder: string, { example, version }: InitOptions): Ini
     ...(hasPlugins ? chooseTypeScript(folder) : []),
     ...(example === undefined ? [] : addExample(folder, example, declared["type"] === "module")),
   ];
-  const { target, experimentalDecorators } = compilerOptionsIn(join(folder, example ?? "src"));
-  const isLowered = target !== ts.ScriptTarget.ESNext || experimentalDecorators === true;
-  return { changes, hasPlugins, keepsDecorators: !isLowered };
+  const options = compilerOptionsIn(join(folder, example ?? "src"));
+  return { changes, hasPlugins, keepsDecorators: keepsDecorators(options) };
 }
 
 const DEPENDENCIES = ["dependencies", "devDependencies", "peerDependencies", "optionalDependencies"];

@@ -1,5 +1,4 @@
 /** Renders a diagram for the terminal. */
-import type { Colours } from "../../../../plugin/diagnostics/index.ts";
 import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
 import { fit, fold, linesOf, textOf } from "./fit.ts";
 import { stripVTControlCharacters } from "node:util";
@@ -144,6 +143,7 @@ function renderRemark({ text, mark }: Detail, width: number, colours: Colours): 
 }
 
 type Paint = (text: string) => string;
+type Colours = Readonly<Record<"bold" | "red" | "yellow", Paint>>;
 
 function paintOf(mark: Mark | undefined, colours: Colours): Paint {
   switch (mark) {

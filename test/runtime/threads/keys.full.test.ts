@@ -74,8 +74,12 @@ describe("computed keys and helper objects", () => {
   });
 
   it("logs once that a key is slow", async () => {
-    await Promise.all([...NAMES, ...NAMES, ...NAMES].map((name) => running.hitSlowly(name)));
-    expect(lines.filter((line) => line.includes("of hitSlowly takes"))).toHaveLength(1);
+    const reportsAfter = async (calls: number): Promise<number> => {
+      await Promise.all(Array.from({ length: calls }, (_, index) => running.hitSlowly(String(index))));
+      return lines.filter((line) => line.includes("of hitSlowly takes")).length;
+    };
+    // The first calls are not timed, because their code is cold.
+    expect([await reportsAfter(20), await reportsAfter(80), await reportsAfter(80)]).toEqual([0, 1, 1]);
   });
 
   it("finds the entries under keys that it has computed from drawn values", async () => {

@@ -31,7 +31,9 @@ module.exports = {
   // A worker's heap grows with each file.
   workerIdleMemoryLimit: "1GB",
   globalSetup: "<rootDir>/test/support/jest/globalSetup.cjs",
-  setupFiles: ["<rootDir>/test/support/jest/seedProperties.cjs", "<rootDir>/test/support/jest/readDeclarations.cjs"],
+  setupFiles: ["seedProperties", "readDeclarations", "realThreads"].map(
+    (name) => `<rootDir>/test/support/jest/${name}.cjs`,
+  ),
   sandboxInjectedGlobals: FREQUENT_GLOBALS,
   moduleNameMapper: {
     "^riven/package.json$": "<rootDir>/package.json",

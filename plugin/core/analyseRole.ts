@@ -380,7 +380,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     changedPayloads: payloadsWith(instance, (part) => isWritten(part) && part.kind !== "bytes"),
     listedPayloads: payloadsWith(instance, ({ flags }) => flags.has("literalsAssumed")),
     closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("assumedClosed")),
-    timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
+    timers: timers.map(({ timers: _, ...timer }) => timer),
     ...(role.omitted && { omitted: role.omitted }),
     ...(role.takesHandles && { takesHandles: true }),
     decorators: world.decorators,

@@ -191,6 +191,8 @@ export interface Handler {
   readonly trigger: HandlerTrigger;
   readonly span: Span;
   readonly nameSpan: Span;
+  /** The calls that start the timers of the constructor, if this handler covers all. */
+  readonly starts?: readonly Span[];
   /** `parameters` lists the properties that the method takes as separate arguments, if it does. */
   readonly payload:
     (Parameter & { readonly columns: readonly Column[]; readonly parameters?: readonly string[] }) | undefined;

@@ -39,6 +39,8 @@ import { heldBy } from "./instances.ts";
 export interface TimerHandler {
   readonly name: string;
   readonly span: Span;
+  /** The calls that start the timers, if the handler covers all. */
+  readonly starts?: readonly Span[];
   /** Undefined unless the period is a constant. */
   readonly milliseconds: number | undefined;
   readonly timers: readonly InitialTimer[];
@@ -97,7 +99,8 @@ export function arePeriodic({ timers = [], isOpaque }: Instance): boolean {
 export function timerHandlers({ timers = [] }: Instance, isPeriodic: boolean): readonly TimerHandler[] {
   const [first] = timers;
   if (first === undefined) return [];
-  if (!isPeriodic) return [{ name: ALL_INITIAL_TIMERS, span: first.span, milliseconds: undefined, timers }];
+  const starts = timers.map(({ span }) => span);
+  if (!isPeriodic) return [{ name: ALL_INITIAL_TIMERS, span: first.span, starts, milliseconds: undefined, timers }];
   // A later timer takes the number of an earlier one that the arguments have disabled.
   const certainBefore = (i: number): number => timers.slice(0, i).filter(({ isCertain }) => isCertain).length;
   return timers.map(({ span, delay }, k) => ({

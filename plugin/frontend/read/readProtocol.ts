@@ -190,7 +190,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
     };
   }
 
-  function readTimer({ name, span: at, milliseconds }: AnalysedRole["timers"][number]): Handler {
+  function readTimer({ name, span: at, starts, milliseconds }: AnalysedRole["timers"][number]): Handler {
     const result = analysed?.handlers.get(name);
     return {
       role: declaration.name,
@@ -198,6 +198,7 @@ function readRole(declaration: DecoratedClass, open: OpenProject, analysis: Proj
       trigger: { kind: "every", milliseconds },
       span: at,
       nameSpan: at,
+      ...(starts && { starts }),
       payload: undefined,
       from: undefined,
       body: result && { ...analysis.body(owner, at, result), members: [] },

@@ -28,6 +28,12 @@ const entries = {
     "runtime/recording/index.ts",
     // The test and the benchmark of a plain service start it as an application does.
     "runtime/entry/index.ts",
+    // A worker loads only the code for its kind of program.
+    "runtime/threads/plain/runPlain.ts",
+    "runtime/threads/runWorker.ts",
+    "runtime/threads/workerParts.ts",
+    "runtime/entry/ahead.ts",
+    "runtime/entry/eager.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
     "runtime/wire/reservedHandlers.ts",
   ],
@@ -107,7 +113,7 @@ const layers = {
   "runtime/parts/coordination": ["ahead", "loans", "barriers", "channels"],
   "runtime/parts/durable": ["storage", "durability"],
   "runtime/tcp": ["cluster", "transport", "process", "relay"],
-  tools: ["simulator", "cluster", "performance", "verify", "testing", "build", "viz", "cli"],
+  tools: ["threads", "simulator", "cluster", "performance", "verify", "testing", "build", "viz", "cli"],
   "tools/cluster": ["repartition", "data", "load", "process", "deploy", "local"],
   "tools/performance": ["measure", "bench", "optimizer"],
   "tools/verify": ["durability", "refinement", "campaign", "counterexample", "worker", "threads"],

@@ -35,6 +35,12 @@ function parseNodeOptions(environment: Environment): readonly NodeOption[] {
   });
 }
 
+/** Tests whether a worker would run a preload, which may be a loader. */
+export function hasPreload(environment: Environment, flags: readonly string[]): boolean {
+  const names = [...parseNodeOptions(environment).map(({ name }) => name), ...flags.map((flag) => flag.split("=")[0])];
+  return PRELOADS.some((preload) => names.includes(preload));
+}
+
 /** Returns the environment for a child process. */
 export function withoutPreloads(environment: Environment): Environment {
   return withOptions(environment, ({ name }) => !PRELOADS.includes(name) && !DEBUGGERS.includes(name));

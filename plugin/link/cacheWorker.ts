@@ -1,15 +1,19 @@
-/** Keeps the program of worker threads in a folder, with the manifest by which a later start finds it current. */
+/** Keeps what a start has prepared for its workers in a folder, with the manifest by which a later start finds it current. */
 import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
 import { isProjectModule, isRivenFile } from "../loader/bindModule.ts";
+import type { Predictors } from "../loader/workerHooks.ts";
 import { applicationAround, mayAffectThreads } from "./checkedApplication.ts";
-import { writeProgram, type LinkedProgram } from "./link.ts";
+import { writeProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
-import { lookupsOfFolder } from "./lookups.ts";
+import { lookupsOfFolder, lookupsOfModules } from "./lookups.ts";
+import { predictorsOfModules } from "./rewritePredictors.ts";
 
 export interface CacheOptions {
   readonly outfile: string;
+  /** Present if the workers import the application's modules. It is then written in place of `outfile`, if it is needed. */
+  readonly predictorsFile?: string | undefined;
   readonly conditions: readonly string[];
   /** Writes nothing if the program has a source that the build has not seen, as a new `helper.ts` beside `helper/index.ts`. */
   readonly mustBeAnalysed: boolean;
@@ -29,13 +33,11 @@ export interface ProofOfService {
   readonly inputs: readonly string[];
   /** The text of the service's plain module. */
   readonly text: string;
-  /** The program, if it has already been linked with that text. */
-  readonly program: LinkedProgram | undefined;
 }
 
 /** Returns false if it has written nothing. */
 export async function cacheWorker(modules: WorkerModules, settings: CacheOptions): Promise<boolean> {
-  const { outfile, conditions, mustBeAnalysed, hasCallers, checkApplication, proof, companions } = settings;
+  const { outfile, predictorsFile, conditions, mustBeAnalysed, hasCallers, checkApplication, proof } = settings;
   const built = modules.rewritten ?? modules.plain?.module;
   // An edit of a module that only declares types changes the schema, and so needs a build too.
   const analysed = proof?.inputs ?? (built === undefined ? [] : filesOfBuild(dirname(built)));
@@ -48,15 +50,19 @@ export async function cacheWorker(modules: WorkerModules, settings: CacheOptions
     const name = basename(outfile);
     const overlay = proof === undefined || built === undefined ? {} : { [built]: proof.text };
     const options = { outfile: join(draft, name), conditions, overlay };
-    const program = proof?.program ?? (await linkWorker(modules, options));
-    if (mustBeAnalysed && program.inputs.some(isUnanalysed)) return false;
-    writeProgram(program, options);
-    const configuration = [...new Set(program.inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);
-    const manifest = recordInputs([...program.inputs, ...program.lookups, ...configuration, ...analysed], begun);
-    const application = hasCallers === true || program.lookups.some(isOfPackage) ? await checkApplication() : undefined;
+    const isLinked = predictorsFile === undefined;
+    const program = isLinked ? await linkWorker(modules, options) : undefined;
+    const lookups = program?.lookups ?? lookupsOfModules([...modules.roles, ...analysed]);
+    const inputs = program?.inputs ?? lookups.filter(existsSync);
+    if (mustBeAnalysed && inputs.some(isUnanalysed)) return false;
+    if (program !== undefined) writeProgram(program, options);
+    const companions = { ...settings.companions, ...(!isLinked && { [predictorsFile]: printPredictors(modules) }) };
+    const configuration = [...new Set(inputs.filter(isProjectModule).map(dirname))].flatMap(lookupsOfFolder);
+    const manifest = recordInputs([...inputs, ...lookups, ...configuration, ...analysed], begun);
+    const application = hasCallers === true || lookups.some(isOfPackage) ? await checkApplication() : undefined;
     const { inputs: read } = recordInputs(application ?? [], begun);
     writeFileSync(join(draft, MANIFEST_FILE), JSON.stringify({ ...manifest, configuration: read }));
-    const written = [`${name}.map`, name];
+    const written = isLinked ? [`${name}.map`, name] : [];
     for (const [file, text] of Object.entries(companions)) {
       if (text === undefined) rmSync(join(dirname(outfile), file), { force: true });
       else writeFileSync(join(draft, file), text);
@@ -110,6 +116,12 @@ export function isBuilt(module: string, output: string, cache: string): boolean 
   // The manifest of a build would miss a new version of a package.
   const isCovered = (path: string): boolean => covered.includes(path) || dirname(path) === output;
   return isWhole && isCurrent(manifest, output) && [module, ...changed].every(isCovered);
+}
+
+function printPredictors({ roles: [first = ""], sources }: WorkerModules): string | undefined {
+  const modules = [...predictorsOfModules(dirname(first), sources, {})];
+  const predictors: Predictors = Object.fromEntries(modules.map(([path, { javascript }]) => [path, javascript]));
+  return modules.length === 0 ? undefined : JSON.stringify(predictors);
 }
 
 function isOfPackage(lookup: string): boolean {

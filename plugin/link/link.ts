@@ -35,8 +35,6 @@ export interface BundleOptions {
   readonly conditions?: readonly string[];
   /** Also bundles Riven and its dependencies, which then load as one file. */
   readonly withRiven?: boolean;
-  /** A file that has the exports of some modules of Riven, and that the program imports in their place. */
-  readonly prelinked?: { readonly file: string; readonly modules: readonly string[] } | undefined;
   /** Keeps Riven external even where it is TypeScript, as in its own repository. */
   readonly sharesRiven?: boolean;
   /**
@@ -123,7 +121,7 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
     const code = withCheapNames(textOf(outfile));
     return {
       // Each worker holds the text, and one character beyond Latin-1 in a comment would double its size.
-      code: holdsRiven && options.prelinked === undefined ? withoutComments(code) : code,
+      code: holdsRiven ? withoutComments(code) : code,
       // Each worker parses the map when it starts.
       map: options.withRiven === true ? withLinesOnly(map, outfile, (file) => !isProjectModule(file)) : map,
       inputs: [...inputs].sort(),
@@ -254,7 +252,6 @@ const installedPackages = (
     withPackages = false,
     withRiven = false,
     sharesRiven = false,
-    prelinked,
     standaloneRoot,
     external = [],
     tsconfig,
@@ -270,13 +267,6 @@ const installedPackages = (
         // Loading the many files of OpenTelemetry would take a quarter of a worker's start.
         if (withRiven && isRivenFile(importer)) return undefined;
         const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
-        if (prelinked?.modules.includes(found.path) === true) {
-          inputs.add(prelinked.file);
-          return {
-            path: kind === "require-call" ? prelinked.file : pathToFileURL(prelinked.file).href,
-            external: true,
-          };
-        }
         // A package may load an optional peer when it needs one. That fails only then, as it would without a bundle.
         if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))
           return { path, external: true };

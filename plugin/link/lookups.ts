@@ -1,8 +1,10 @@
 /** Lists the files that decide what a program holds, although they are no part of it. Many of them do not exist. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { isAbsolute, join, resolve } from "node:path";
+import { dirname, isAbsolute, join, resolve } from "node:path";
 import { withAncestors } from "../../decorators/manifest.ts";
+import { isProjectModule } from "../loader/bindModule.ts";
+import { specifiersIn } from "../loader/findSources.ts";
 import { withBaseConfigs } from "./configurations.ts";
 
 const EXTENSIONS = ["ts", "tsx", "mts", "cts", "js", "jsx", "mjs", "cjs", "json"];
@@ -20,6 +22,17 @@ export function lookupsOfImport(specifier: string, folder: string): readonly str
   }
   const name = /^(?:@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? specifier;
   return withAncestors(folder).map((ancestor) => join(ancestor, "node_modules", name, "package.json"));
+}
+
+/** Lists the files that decide what some modules import, and what the modules among those import in turn. */
+export function lookupsOfModules(modules: readonly string[]): readonly string[] {
+  const files = new Set(modules);
+  for (const file of files) {
+    if (!isProjectModule(file) || !existsSync(file)) continue;
+    for (const specifier of specifiersIn(readFileSync(file, "utf8")))
+      for (const lookup of lookupsOfImport(specifier, dirname(file))) files.add(lookup);
+  }
+  return [...files];
 }
 
 /** Lists the files that decide how the modules of a folder are compiled. */

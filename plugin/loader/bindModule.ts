@@ -105,7 +105,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const state = onlyRecords ? undefined : exposeState(paths, edits, writtenName);
   const passes =
     state === undefined
-      ? [constants.edit, exposePrivateFields(edits)]
+      ? [constants.edit, exposePrivateFields(paths, edits, writtenName)]
       : [constants.edit, state.edit, lowerAsync(paths, edits, isCovered), bindReferences(paths, edits, isCovered)];
   let separators = 0;
   for (const path of paths) {

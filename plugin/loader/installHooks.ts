@@ -1,6 +1,7 @@
 /** Installs a transformation of modules in each of the forms that Node has for one. */
 import { Module, registerHooks, type LoadFnOutput } from "node:module";
 import { fileURLToPath } from "node:url";
+import { workerData } from "node:worker_threads";
 
 export interface LoadedModule {
   readonly text: string;
@@ -10,6 +11,11 @@ export interface LoadedModule {
 
 /** Returns the new text of a module, or undefined if it needs no change. */
 export type TransformModule = (module: LoadedModule, file: string) => string | undefined;
+
+/** The worker of a service inherits the application's preloads, but installs the hook that its program needs. */
+export function installOutsideWorkers(transform: TransformModule): void {
+  if (!Object.hasOwn(Object(workerData) as object, "riven")) installHooks(transform);
+}
 
 export function installHooks(transform: TransformModule): void {
   registerHooks({ load: (url, context, next) => transformLoaded(transform, url, next(url, context)) });

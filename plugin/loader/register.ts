@@ -11,6 +11,6 @@
  * @module riven/register
  */
 import { transformModule } from "./hooks.ts";
-import { installHooks } from "./installHooks.ts";
+import { installOutsideWorkers } from "./installHooks.ts";
 
-installHooks(transformModule);
+installOutsideWorkers(transformModule);

@@ -1,5 +1,5 @@
 /** Activates `Ahead` in the commands that `riven verify` and `riven plan` run, and leaves their other modules alone. */
-import { installHooks } from "./installHooks.ts";
+import { installOutsideWorkers } from "./installHooks.ts";
 import { loadInPlace } from "./loadInPlace.ts";
 
-installHooks(loadInPlace);
+installOutsideWorkers(loadInPlace);

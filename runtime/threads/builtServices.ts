@@ -5,6 +5,7 @@ import { Module } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
+import { withAncestors } from "../../decorators/manifest.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import { attachedBuilds, type BuiltServices } from "../embedded/attachBuild.ts";
 import { pathOfModule } from "../system/requireCurrent.ts";
@@ -31,6 +32,13 @@ export function findGenerated(folder: string, name: "index" | "service", beside:
   return extensions
     .map((extension) => join(folder, "rewritten", `${name}.${extension}`))
     .find((path) => existsSync(path));
+}
+
+/** Finds the rewrite of a role, whose module may lie in a subfolder of its protocol's. */
+export function findRewrite(module: string): string | undefined {
+  return withAncestors(dirname(module))
+    .map((folder) => findGenerated(folder, "index", module))
+    .find((path) => path !== undefined);
 }
 
 export function describeMissingBuild(module: string): string {
@@ -89,9 +97,13 @@ export async function requireLoadable(role: RoleClass): Promise<void> {
   }
 }
 
+export function isCommonJs(role: RoleClass): boolean {
+  return moduleOfRole(role)?.startsWith("file:") !== true;
+}
+
 /** Uses the module system that has loaded the class, so that a generated module imports the same class. */
 async function importLike(role: RoleClass, path: string, required = path): Promise<unknown> {
-  if (moduleOfRole(role)?.startsWith("file:") !== true) {
+  if (isCommonJs(role)) {
     try {
       return Module.createRequire(pathOfRole(role))(required);
     } catch (error) {

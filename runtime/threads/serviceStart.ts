@@ -7,7 +7,7 @@ import type { NodeClass } from "../system/system.ts";
 import type { Log } from "../wire/log.ts";
 import { ApplicationObjects, type ApplicationOptions } from "./applicationObjects.ts";
 import { findSink } from "./findSinks.ts";
-import type { ProgramInMemory } from "./programInMemory.ts";
+import type { ThreadProgram } from "./threadProgram.ts";
 import { converterOf, type ArgumentContext } from "./sendArguments.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
 import { StateCopies } from "./stateCopies.ts";
@@ -21,7 +21,7 @@ export interface ServiceStart extends ThreadOptions {
   readonly threads: number;
   /** Those of the stored data, or else one for each thread. */
   readonly partitions: number;
-  readonly program: string | ProgramInMemory;
+  readonly program: ThreadProgram;
 }
 
 export interface StartedService {

@@ -8,7 +8,7 @@ import type { ApplicationPort } from "../system/applicationPort.ts";
 import { callsApplication } from "../system/callsApplication.ts";
 import { serverInstances } from "../system/targets.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
-import type { ProgramInMemory } from "./programInMemory.ts";
+import type { ThreadProgram } from "./threadProgram.ts";
 import { countThreads, startWorkers } from "./startWorkers.ts";
 import { systemDataOf } from "./systemData.ts";
 import { ThreadServers } from "./threadServers.ts";
@@ -18,8 +18,7 @@ import { prepareProgram } from "./workerProgram.ts";
 export const CAUSES = new OnDemand(() => import("./causeTable.ts"));
 
 export interface ThreadSettings {
-  /** The module that each worker runs, or its path. */
-  readonly program: string | ProgramInMemory;
+  readonly program: ThreadProgram;
   /** The most workers. */
   readonly threads: number;
   /** Lets the process end while no call is pending. That loses nothing only if every message has a reply. */

@@ -4,12 +4,11 @@ import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
-import { flagsOfWorker } from "../host/exportConditions.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { printOutput } from "./consoleOutput.ts";
 import { environmentOfThread } from "./environment.ts";
-import { loaderOfProgram, type ProgramInMemory } from "./programInMemory.ts";
+import { loaderOfProgram, type ThreadProgram } from "./threadProgram.ts";
 import { PureAuditor } from "./pureAudit.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
@@ -17,8 +16,7 @@ export interface WorkersOptions extends Pick<
   WorkerSetup,
   "system" | "threads" | "data" | "backlogs" | "causes" | "environment"
 > {
-  /** The module that each worker runs, or its path. */
-  readonly program: string | ProgramInMemory;
+  readonly program: ThreadProgram;
   readonly count: number;
   readonly log: Log;
   /** Watches the application's copies of the classes and constants. */
@@ -164,12 +162,11 @@ function connectAll(threads: number): readonly (readonly (MessagePort | undefine
   return mesh;
 }
 
-function startWorker(program: string | ProgramInMemory, setup: WorkerSetup): Worker {
-  const entry = typeof program === "string" ? program : loaderOfProgram();
-  return new Worker(entry, {
+/** Without `execArgv`, a worker has all flags of the application: its loaders, its conditions and its permissions. */
+function startWorker(program: ThreadProgram, setup: WorkerSetup): Worker {
+  return new Worker(loaderOfProgram(), {
     workerData: { riven: setup, program },
     transferList: [setup.reports, ...setup.ports.filter((port) => port !== undefined)],
-    execArgv: ["--enable-source-maps", ...flagsOfWorker()],
     env: environmentOfThread(),
   });
 }

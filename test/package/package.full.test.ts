@@ -129,7 +129,7 @@ test("names no path of the machine that has built it", () => {
   const files = entries.map(({ parentPath, name }) => join(parentPath, name)).filter((file) => /\.[cm]?js$/.test(file));
   const dependencies = pathToFileURL(join(root, "node_modules")).pathname;
   expect(files.filter((file) => readFileSync(file, "utf8").includes(dependencies))).toEqual([]);
-  expect(files).toContainEqual(expect.stringContaining("plainRuntime.mjs"));
+  expect(files).toContainEqual(expect.stringContaining("plainWorker.js"));
 });
 
 test("ships every file that its documentation links to", () => {

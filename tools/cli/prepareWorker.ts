@@ -1,23 +1,22 @@
 /**
- * The process that `service` and `start` run when their workers have no current program; see
+ * The process that `service` and `start` run when they have nothing current for their workers; see
  * runtime/threads/workerProgram.ts. Its argument is a `ProgramJob`. It writes progress to standard error, and the reason
  * for a failure to standard output.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { readManifest, withAncestors } from "../../decorators/manifest.ts";
+import { readManifest } from "../../decorators/manifest.ts";
 import { cacheWorker, isBuilt, keepWorker } from "../../plugin/link/cacheWorker.ts";
 import { applicationAround, isAmongTests, isChecked } from "../../plugin/link/checkedApplication.ts";
 import { OUTPUT_FOLDER } from "../../plugin/loader/findSources.ts";
 import {
   describeMissingBuild,
   findGenerated,
+  findRewrite,
   isTypeScript,
   PROVED_MODULES,
   type ProgramJob,
 } from "../../runtime/threads/index.ts";
-import { linkEarly } from "./linkEarly.ts";
 
 try {
   await prepare(JSON.parse(process.argv[2] ?? "") as ProgramJob);
@@ -31,33 +30,32 @@ try {
 async function prepare(job: ProgramJob): Promise<void> {
   const [first = ""] = job.modules;
   if (job.content !== "service" || !isTypeScript(first)) {
-    await linkBuild(job, "any");
+    await prepareBuild(job, "any");
     return;
   }
   const [folder, cache] = [dirname(first), dirname(job.outfile)];
   const proved = existsSync(join(cache, PROVED_MODULES.module)) ? job.name : undefined;
   if (await keepWorker(cache, folder, () => requireFittingApplication(folder, proved), job.handlers)) return;
   const built = findGenerated(folder, "service", first);
-  if (built !== undefined && isBuilt(first, dirname(built), cache) && (await linkBuild(job, "same"))) return;
-  if (await proveAndLink(job)) return;
+  if (built !== undefined && isBuilt(first, dirname(built), cache) && (await prepareBuild(job, "same"))) return;
+  if (await prepareProof(job)) return;
   process.stderr.write(`Building and verifying ${relative("", first)}. That is needed once after each edit.\n`);
   (await import("./buildService.ts")).buildService(first);
-  await linkBuild(job, "new");
+  await prepareBuild(job, "new");
 }
 
 /**
- * Links the program of a build, and returns whether it has.
+ * Prepares the workers of a build, and returns whether it has.
  *
  * @param build With `same`, it must have seen each source of the program. A `new` one has also checked the application.
  */
-function linkBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<boolean> {
+function prepareBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<boolean> {
   const { modules: roles, content, name, sources } = job;
   const [first = ""] = roles;
-  const folders = content === "service" ? [dirname(first)] : withAncestors(dirname(first));
   const isPlain = isTypeScript(first) ? listsAsPlain(first, name) : job.isPlain;
   const wanted = content === "service" && isPlain ? "service" : "index";
-  const [generated] =
-    content === "roles" ? [] : folders.flatMap((folder) => findGenerated(folder, wanted, first) ?? []);
+  const ofSystem = content === "rewrite" ? findRewrite(first) : undefined;
+  const generated = content === "service" ? findGenerated(dirname(first), wanted, first) : ofSystem;
   if (content !== "roles" && generated === undefined) throw new Error(describeMissingBuild(first));
   const folder = isTypeScript(first) ? dirname(generated === undefined ? first : dirname(generated)) : sources;
   const checkApplication = async (): Promise<readonly string[]> => {
@@ -73,19 +71,15 @@ function linkBuild(job: ProgramJob, build: "any" | "same" | "new"): Promise<bool
 }
 
 /**
- * Proves a service and links its program, and returns whether it runs plain. This writes only to the cache. A watcher
+ * Proves a service and prepares its workers, and returns whether it runs plain. This writes only to the cache. A watcher
  * would take a change of `rewritten/` for another edit, and restart again.
  */
-async function proveAndLink(job: ProgramJob): Promise<boolean> {
+async function prepareProof(job: ProgramJob): Promise<boolean> {
   const begun = Date.now();
-  const { modules: roles, name, outfile, conditions } = job;
+  const { modules: roles, name } = job;
   const [first = ""] = roles;
   const plain = { module: join(dirname(first), "riven-service.mts"), name };
   const modules = { roles, rewritten: undefined, plain };
-  const previous = join(dirname(outfile), PROVED_MODULES.module);
-  const guess = existsSync(previous) && availableParallelism() > 1 ? readFileSync(previous, "utf8") : undefined;
-  await using early =
-    guess === undefined ? undefined : linkEarly(modules, { outfile, conditions, overlay: { [plain.module]: guess } });
   const proved = (await import("./proveService.ts")).proveService(first, name);
   if (proved === undefined) return false;
   const { module, commonjs, inputs } = proved;
@@ -94,7 +88,7 @@ async function proveAndLink(job: ProgramJob): Promise<boolean> {
     mustBeAnalysed: false,
     hasCallers: hasCallers(job),
     checkApplication: () => Promise.resolve(applicationAround(dirname(first))),
-    proof: { begun, inputs, text: module, program: module === guess ? await early?.program : undefined },
+    proof: { begun, inputs, text: module },
     companions: { [PROVED_MODULES.module]: module, [PROVED_MODULES.commonjs]: commonjs },
   });
 }

@@ -9,8 +9,9 @@ import { createHash } from "node:crypto";
 import type { Class, Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
 import { runsOnce } from "./lowerAsync.ts";
+import { findPrivateMaps, isClass } from "./privateMaps.ts";
 import type { WrittenName } from "./renamedVariables.ts";
-import { closest, endOf, inferredName, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
+import { endOf, inferredName, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
 
 export interface StatePass {
   readonly edit: (path: Path) => void;
@@ -113,10 +114,6 @@ function isCollectionClass(path: Path, paths: readonly Path[]): boolean {
   return (name === "Map" || name === "Set") && resolverOf(paths)(name, path) === undefined;
 }
 
-function isClass(path: Path): path is Path<Class> {
-  return path.node.type === "ClassDeclaration" || path.node.type === "ClassExpression";
-}
-
 type Member = Extract<Class["body"]["body"][number], { key: Node }>;
 
 function privateMembersOf({ body }: Class): readonly Member[] {
@@ -136,29 +133,4 @@ function findDeclaration(path: Path, name: string): { owner: Path<Class>; member
   if (path.key !== "body" || !isClass(owner)) return findDeclaration(owner, name);
   const member = privateMembersOf(owner.node).find(({ key }) => keyName(key) === name);
   return member === undefined ? findDeclaration(owner, name) : { owner, member };
-}
-
-/**
- * Maps the variables to which an earlier compiler has lowered `#` members to their classes. A constructor runs
- * `__privateAdd(this, _count, 0)` under esbuild, which lowers every class with decorators, and
- * `_Counter_count.set(this, 0)` under TypeScript, for a target before ES2022.
- */
-function findPrivateMaps(paths: readonly Path[]): ReadonlyMap<string | undefined, Path | undefined> {
-  const calls = paths.flatMap((path) => (path.node.type === "CallExpression" ? [{ path, call: path.node }] : []));
-  const variables = new Set<string | undefined>();
-  for (const { call } of calls) {
-    const helper = keyName(call.callee.type === "MemberExpression" ? call.callee.property : call.callee) ?? "";
-    const [, map] = call.arguments;
-    if (/^__(?:privateAdd|classPrivateField[GS]et)$/.test(helper) && map?.type === "Identifier")
-      variables.add(map.name);
-  }
-  const maps = new Map<string | undefined, Path | undefined>();
-  for (const { path, call } of variables.size === 0 ? [] : calls) {
-    const [receiver, second] = call.arguments;
-    const ofMethod = call.callee.type === "MemberExpression" ? call.callee.object : undefined;
-    const map = keyName(call.callee) === "__privateAdd" ? second : ofMethod;
-    if (receiver?.type === "ThisExpression" && map !== undefined && variables.has(keyName(map)))
-      maps.set(keyName(map), closest(path, isClass));
-  }
-  return maps;
 }

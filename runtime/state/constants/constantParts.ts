@@ -12,12 +12,13 @@ import type { Content, LoadedModules } from "../../../decorators/constants.ts";
 import { contentOf } from "../../../decorators/content.ts";
 import { VIEWED } from "../../wire/codec/plainData.ts";
 import { findChange, KEEP_CONSTANT, type Part } from "./part.ts";
-import { findConstant, hasIdentity, mayChange, nameIn, type ModuleConstant } from "./moduleConstant.ts";
+import { findConstant, hasIdentity, mayChange, nameIn, recordsOf, type ModuleConstant } from "./moduleConstant.ts";
 
 /** @throws Error when the constant has changed since its module loaded, or was loaded without Riven's loader. */
 export function partsOfConstant(constant: ModuleConstant): readonly Part[] {
-  const { value, modules } = findConstant(constant);
+  const { value } = findConstant(constant);
   if (constant.isFinalAfterLoad === true) return presentParts(constant, value);
+  const modules = recordsOf(constant);
   const parts = walk(constant, value, (object) => modules.loaded.get(object));
   for (const [part, loaded] of parts) requireUnchanged(part, loaded, constant.isAsWritten === true, modules);
   return parts.map(([part]) => part);

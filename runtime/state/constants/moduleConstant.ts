@@ -30,23 +30,27 @@ export interface ModuleConstant {
   readonly isFinalAfterLoad?: boolean;
 }
 
-/** @throws Error when the loader has not seen the constant. */
-export function findConstant(constant: ModuleConstant): { readonly value: unknown; readonly modules: LoadedModules } {
-  const { modules } = ambient;
+/** @throws Error when its module does not export it, and the loader has not seen it. */
+export function findConstant(constant: ModuleConstant): { readonly value: unknown } {
   const { name, file, beside } = constant;
   const [variable = "", ...members] = name.split(".");
-  const anchor = beside ?? constant.value;
-  if (modules === undefined) throw withoutLoader(constant);
-  // The compiler also lists a constant that only may be an object.
-  if (!hasIdentity(anchor) && beside === undefined) return { value: anchor, modules };
-  const scopes = modules.scopes.get(anchor as object);
-  if (scopes === undefined) throw withoutLoader(constant);
-  const scope = scopes.find((candidate) => candidate.has(variable));
+  const scopes = beside === undefined ? undefined : recordsOf(constant).scopes.get(beside as object);
+  const scope = scopes?.find((candidate) => candidate.has(variable));
   if (beside !== undefined && scope === undefined) {
     throw new Error(`The rewrite relies on ${name}, which ${file} no longer declares. Build it again: riven build.`);
   }
-  const root = beside === undefined ? anchor : scope?.get(variable);
-  return { value: members.reduce((owner, member): unknown => Reflect.get(owner as object, member), root), modules };
+  const root = beside === undefined ? constant.value : scope?.get(variable);
+  if (beside === undefined && !hasIdentity(root)) return { value: root };
+  return { value: members.reduce((owner, member): unknown => Reflect.get(owner as object, member), root) };
+}
+
+/** @throws Error when the loader has not seen the constant. */
+export function recordsOf(constant: ModuleConstant): LoadedModules {
+  const { modules } = ambient;
+  const anchor = constant.beside ?? constant.value;
+  // The compiler also lists a constant that only may be an object.
+  if (modules === undefined || (hasIdentity(anchor) && !modules.scopes.has(anchor))) throw withoutLoader(constant);
+  return modules;
 }
 
 /**

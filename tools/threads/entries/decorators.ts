@@ -1,0 +1,2 @@
+/** What `riven` stands for on a worker. */
+export * from "../../../decorators/index.ts";

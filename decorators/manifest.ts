@@ -89,6 +89,14 @@ export function digestOfText(text: string): string {
   return createHash("sha256").update(normalised).digest("hex").slice(0, 16);
 }
 
+/** The path of an import, a string, a comment, or white space. */
+const TOKEN = /\b(?:from |import |require\()["'].*?["']|((["'`])(?:\\.|(?!\2)[^\\\n])*\2)|\/\*[^]*?\*\/|\/\/.*|\s+/g;
+
+/** Keeps the strings, and ignores what differs between versions of TypeScript, or what tools such as tsc-alias change. */
+export function digestOfCompiled(javascript: string): string {
+  return digestOfText(javascript.replaceAll(TOKEN, "$1"));
+}
+
 /** Returns undefined for any path that leads to no file, such as `data.json/index.ts`. */
 export function statOf(path: string): Stats | undefined {
   try {

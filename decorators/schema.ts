@@ -205,6 +205,8 @@ export interface BuiltSources {
   /** The manifest's digest and parts. */
   readonly digest: string;
   readonly parts?: readonly string[] | undefined;
+  /** For a service: the digests of its modules after `tsc`, by their paths from its folder. */
+  readonly compiled?: { readonly [path: string]: string };
   /** True if the compiler has checked the files, so that the program can be deployed without them. */
   readonly mayBeAbsent?: boolean;
 }

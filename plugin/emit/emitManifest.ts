@@ -1,7 +1,7 @@
 /** Emits `manifest.json`, against which runtime/system/requireCurrent.ts compares the disk. */
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
-import { digestOfText, MANIFEST_FILE, type BuildManifest, type Manifest } from "../../decorators/manifest.ts";
+import { digestOfText, findUp, MANIFEST_FILE, type BuildManifest, type Manifest } from "../../decorators/manifest.ts";
 import type { BuiltSources, ProtocolSchema } from "../../decorators/schema.ts";
 import { VERSION } from "../../decorators/version.ts";
 import { nearestConfig } from "../frontend/config/nearestConfig.ts";
@@ -12,6 +12,7 @@ import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import { withBaseConfigs } from "../link/configurations.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { ProvedService } from "../model/serviceVerdict.ts";
+import { digestCompiled } from "./digestCompiled.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 
 export interface BuildInputs {
@@ -51,9 +52,13 @@ export function identifyInputs(
     configuration: Object.fromEntries(configs.map((file) => [pathOf(file), digestOfText(readFileSync(file, "utf8"))])),
   };
   const module = relativePath(open.root, modules[0]?.fileName ?? open.folder);
+  const hasService = plain.length > 0 || roles.some(({ isService }) => isService);
+  // Another package of a workspace has its own settings, and its compiled files lie elsewhere.
+  const own = modules.filter(({ fileName }) => findUp("package.json", fileName) === findUp("package.json", open.folder));
+  const compiled = hasService ? { compiled: digestCompiled(open, own) } : {};
   return {
     manifest,
-    sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)), parts },
+    sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)), parts, ...compiled },
     plain: plain.map(({ name }) => name),
   };
 }

@@ -1,16 +1,16 @@
 /**
  * Refuses a rewrite whose sources have changed. Components contain copies of the handlers, so after an edit and plain
- * `tsc` the previous code would run. Compiled code differs with each compiler, so only the sources can show an edit.
+ * `tsc` the previous code would run. Where the sources are absent, a service compares its compiled modules instead.
  *
  *     @Ask() price(): number { return 12; } // was 10 when `riven build` ran
  *
  * Without this check, the rewritten system would start, and answer 10. A change of line endings alone is accepted.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { listChanges, MANIFEST_FILE, readManifest, withAncestors } from "../../decorators/manifest.ts";
+import { digestOfCompiled, listChanges, MANIFEST_FILE, readManifest, withAncestors } from "../../decorators/manifest.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import type { BuiltSources } from "../../decorators/schema.ts";
 import { VERSION } from "../../decorators/version.ts";
@@ -31,10 +31,25 @@ export function requireCurrent(
   if (change !== undefined)
     throw new Error(`The build is out of date: ${change}. Run riven build, and then compile again.`);
   if (root !== undefined || sources.mayBeAbsent === true) return;
+  const compiled = role === undefined ? [] : listCompiled(sources, role);
+  if (compiled.length === 0)
+    throw new Error(
+      `The build may be out of date: its source ${sources.module} was not found. Run riven build if that file has moved. ` +
+        `To run without the sources, ${withoutSources}.`,
+    );
+  const [changed] = compiled.find(([path, digest]) => digestOfCompiled(readFileSync(path, "utf8")) !== digest) ?? [];
+  if (changed === undefined) return;
   throw new Error(
-    `The build may be out of date: its source ${sources.module} was not found. Run riven build if that file has moved. ` +
-      `To run without the sources, ${withoutSources}.`,
+    `The build is out of date: ${changed} is not what tsc makes of the source that riven build has seen. Run riven build, ` +
+      `and then compile again. If you compile with another tool, or with other settings than in tsconfig.json, ${withoutSources}.`,
   );
+}
+
+/** Lists the compiled modules with their expected digests. It is empty unless they include the role's own. */
+function listCompiled({ compiled = {} }: BuiltSources, role: RoleClass): readonly (readonly [string, string])[] {
+  const own = pathOfModule(moduleOfRole(role));
+  const listed = Object.entries(compiled).map(([path, digest]) => [join(dirname(own), path), digest] as const);
+  return listed.some(([path]) => path === own) ? listed.filter(([path]) => existsSync(path)) : [];
 }
 
 /** Returns the folder of a build's protocol, if its sources are present and unchanged. */

@@ -7,8 +7,9 @@ import type { AccessOptions } from "../tcp/transport/clusterAccess.ts";
 /** The options of {@link service}, for a service on this machine's cores. */
 export interface ThreadOptions<Arguments extends readonly unknown[] = readonly unknown[]> {
   /**
-   * After plain `tsc`, the service compares its build with the TypeScript sources, because a stale build would run
-   * earlier code. To deploy without them, run `riven build --check` before `tsc`, and set this to `false`.
+   * After plain `tsc`, the service compares its build with the TypeScript sources, or else with the compiled modules,
+   * because a stale build would run earlier code. To deploy the output of another compiler without the sources, run
+   * `riven build --check` before it, and set this to `false`.
    *
    * @defaultValue true
    */

@@ -124,10 +124,24 @@ const lenientPrograms = new WeakMap<ts.Program, ts.Program>();
 /** Returns the program with the project's own strictness: only its errors are the author's to fix. */
 export function asDeclared(program: ts.Program): ts.Program {
   const options = program.getCompilerOptions();
+  if (!Array.isArray(options[DECLARED])) return program;
+  return cached(lenientPrograms, program, () => programLike(program, program.getRootFileNames(), asLenient(options)));
+}
+
+/** Returns options under which TypeScript emits the project's JavaScript and nothing else, given those of the analysis. */
+export function optionsForEmit(options: CompilerOptions): CompilerOptions {
+  const formats = { module: ts.ModuleKind.NodeNext, moduleResolution: ts.ModuleResolutionKind.NodeNext };
+  return {
+    ...asLenient(options),
+    ...(options[HAS_FORMATS] === true && formats),
+    ...setAll(["noEmit", "noEmitOnError", "declaration", "emitDeclarationOnly", "sourceMap", "inlineSourceMap"], false),
+    ...setAll(["noCheck", "suppressOutputPathCheck"], true),
+  };
+}
+
+function asLenient(options: CompilerOptions): CompilerOptions {
   const off = options[DECLARED];
-  if (!Array.isArray(off)) return program;
-  const lenient = { ...options, ...setAll(off.map(String), false) };
-  return cached(lenientPrograms, program, () => programLike(program, program.getRootFileNames(), lenient));
+  return { ...options, ...setAll(Array.isArray(off) ? off.map(String) : [], false) };
 }
 
 function setAll(names: readonly string[], value: boolean): CompilerOptions {

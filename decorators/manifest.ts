@@ -3,7 +3,7 @@
  * manifest beside each result, and the runtime reads it. No application imports this file through `riven`.
  */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, statSync, type Stats } from "node:fs";
+import { readFileSync, statSync, type Stats } from "node:fs";
 import { dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { VERSION } from "./version.ts";
 
@@ -53,7 +53,7 @@ export function isCurrent(manifest: Manifest | undefined, folder = ""): boolean 
 
 /** Returns the absolute paths of the files that are not as the manifest in a folder has recorded them. */
 export function listChanges({ inputs, configuration = {} }: Manifest, folder: string): readonly string[] {
-  const present = Object.entries(configuration).filter(([path]) => existsSync(resolve(folder, path)));
+  const present = Object.entries(configuration).filter(([path]) => exists(resolve(folder, path)));
   return [...Object.entries(inputs), ...present]
     .filter(([path, recorded]) => fingerprintOf(path, folder) !== recorded)
     .map(([path]) => resolve(folder, path));
@@ -106,6 +106,11 @@ export function statOf(path: string): Stats | undefined {
   }
 }
 
+/** Under `--permission`, `existsSync` throws for a path that the process may not read. */
+export function exists(path: string): boolean {
+  return statOf(path) !== undefined;
+}
+
 export function withAncestors(folder: string): readonly string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...withAncestors(dirname(folder))];
 }
@@ -114,5 +119,5 @@ export function withAncestors(folder: string): readonly string[] {
 export function findUp(path: string, folder: string): string | undefined {
   return withAncestors(folder)
     .map((ancestor) => join(ancestor, path))
-    .find((candidate) => existsSync(candidate));
+    .find(exists);
 }

@@ -54,7 +54,9 @@ export function identifyInputs(
   const module = relativePath(open.root, modules[0]?.fileName ?? open.folder);
   const hasService = plain.length > 0 || roles.some(({ isService }) => isService);
   // Another package of a workspace has its own settings, and its compiled files lie elsewhere.
-  const own = modules.filter(({ fileName }) => findUp("package.json", fileName) === findUp("package.json", open.folder));
+  const own = modules.filter(
+    ({ fileName }) => findUp("package.json", fileName) === findUp("package.json", open.folder),
+  );
   const compiled = hasService ? { compiled: digestCompiled(open, own) } : {};
   return {
     manifest,

@@ -1,9 +1,10 @@
 /** Edits source maps, so that debuggers and stack traces name the files that the author wrote. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type * as mapping from "@jridgewell/trace-mapping";
+import { exists } from "../../decorators/manifest.ts";
 
 export function loadMapping(): typeof mapping {
   return createRequire(import.meta.url)("@jridgewell/trace-mapping") as typeof mapping;
@@ -23,7 +24,7 @@ export function traceToProtocol(json: string, file: string): string {
   const { TraceMap, decodedMappings, encodedMap, presortedDecodedMap, traceSegment } = loadMapping();
   const compiled = new TraceMap(json);
   const [component, another] = compiled.resolvedSources.map((source) => pathOf(source, file));
-  if (component === undefined || another !== undefined || !existsSync(`${component}.map`)) return json;
+  if (component === undefined || another !== undefined || !exists(`${component}.map`)) return json;
   const generated = new TraceMap(readFileSync(`${component}.map`, "utf8"));
   const mappings = decodedMappings(compiled).map((segments) =>
     segments.map((segment): mapping.SourceMapSegment => {
@@ -44,7 +45,7 @@ export function selectSources(
   const { TraceMap, decodedMappings, encodedMap, presortedDecodedMap } = loadMapping();
   const whole = new TraceMap(map);
   const files = whole.resolvedSources.map((source) => pathOf(source, bundle));
-  const kept = [...new Set(files)].filter((file) => isKept(file) && existsSync(file));
+  const kept = [...new Set(files)].filter((file) => isKept(file) && exists(file));
   const indices = files.map((file) => kept.indexOf(file));
   const mappings = decodedMappings(whole).map((segments) =>
     segments.flatMap((segment): mapping.SourceMapSegment[] => {

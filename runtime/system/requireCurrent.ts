@@ -6,11 +6,18 @@
  *
  * Without this check, the rewritten system would start, and answer 10. A change of line endings alone is accepted.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { digestOfCompiled, listChanges, MANIFEST_FILE, readManifest, withAncestors } from "../../decorators/manifest.ts";
+import {
+  digestOfCompiled,
+  exists,
+  listChanges,
+  MANIFEST_FILE,
+  readManifest,
+  withAncestors,
+} from "../../decorators/manifest.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import type { BuiltSources } from "../../decorators/schema.ts";
 import { VERSION } from "../../decorators/version.ts";
@@ -49,7 +56,7 @@ export function requireCurrent(
 function listCompiled({ compiled = {} }: BuiltSources, role: RoleClass): readonly (readonly [string, string])[] {
   const own = pathOfModule(moduleOfRole(role));
   const listed = Object.entries(compiled).map(([path, digest]) => [join(dirname(own), path), digest] as const);
-  return listed.some(([path]) => path === own) ? listed.filter(([path]) => existsSync(path)) : [];
+  return listed.some(([path]) => path === own) ? listed.filter(([path]) => exists(path)) : [];
 }
 
 /** Returns the folder of a build's protocol, if its sources are present and unchanged. */
@@ -61,7 +68,7 @@ export function findCurrentSources(sources: BuiltSources | undefined, role: Role
 
 function findRoot({ module }: BuiltSources, role: RoleClass | undefined): string | undefined {
   const folders = [dirname(pathOfModule(role && moduleOfRole(role))), process.cwd()];
-  return folders.flatMap(withAncestors).find((folder) => existsSync(`${folder}/${module}`));
+  return folders.flatMap(withAncestors).find((folder) => exists(`${folder}/${module}`));
 }
 
 function describeChange({ riven, folder, digest }: BuiltSources, root: string | undefined): string | undefined {

@@ -1,11 +1,10 @@
 /** Loads the part of a service's build that the application's thread needs. */
-import { existsSync } from "node:fs";
 // The usual banner of an esbuild bundle declares the name `createRequire` itself.
 import { Module } from "node:module";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { withAncestors } from "../../decorators/manifest.ts";
+import { exists, withAncestors } from "../../decorators/manifest.ts";
 import { moduleOfRole } from "../../decorators/markers.ts";
 import { attachedBuilds, type BuiltServices } from "../embedded/attachBuild.ts";
 import { pathOfModule } from "../system/requireCurrent.ts";
@@ -18,7 +17,7 @@ export const BUNDLER_HELP =
 /** @throws Error when the module is unknown or is no file. */
 export function pathOfRole(role: RoleClass): string {
   const path = pathOfModule(moduleOfRole(role));
-  if (existsSync(path)) return path;
+  if (exists(path)) return path;
   throw new Error(`Riven cannot find the file that declares ${role.name}. ${BUNDLER_HELP}`);
 }
 
@@ -29,9 +28,7 @@ export function isTypeScript(path: string): boolean {
 /** Finds a generated module of the protocol in a folder: its source if `beside` is one, and otherwise its compiled form. */
 export function findGenerated(folder: string, name: "index" | "service", beside: string): string | undefined {
   const extensions = isTypeScript(beside) ? ["ts", "mts"] : ["js", "mjs", "cjs"];
-  return extensions
-    .map((extension) => join(folder, "rewritten", `${name}.${extension}`))
-    .find((path) => existsSync(path));
+  return extensions.map((extension) => join(folder, "rewritten", `${name}.${extension}`)).find(exists);
 }
 
 /** Finds the rewrite of a role, whose module may lie in a subfolder of its protocol's. */

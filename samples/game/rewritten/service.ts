@@ -21,7 +21,18 @@ const services: BuiltServices = {
     "module": "samples/game/game.ts",
     "folder": "samples/game/rewritten",
     "digest": "5a07548421260c7b",
-    "parts": []
+    "parts": [],
+    "compiled": {
+      "game.js": "ba6a8deb7fdf259c",
+      "config.js": "b93520e17455093c",
+      "db.js": "e7c053eeac1445ea",
+      "errors.js": "4e6e1d11096c28a6",
+      "log.js": "f8d2a7d1fdaa0bb0",
+      "path.js": "667ffb1b98d0a556",
+      "room.js": "a5a68978c0b64ae7",
+      "schema.js": "fea55a4d78883cd8",
+      "scores.js": "590bdbd0cad25a1c"
+    }
   },
   // prettier-ignore
   plain: {
@@ -108,4 +119,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum cf8f7618
+// riven checksum 2e7df721

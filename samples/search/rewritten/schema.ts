@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "samples/search/search.ts",
     "folder": "samples/search/rewritten",
     "digest": "00ff6f048175abe5",
-    "parts": ["timers", "async", "coordination"]
+    "parts": ["timers", "async", "coordination"],
+    "compiled": {"search.js": "24f008914737fd43"}
   },
   "roles": {
     "Search": {
@@ -85,4 +86,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum 3a21445d
+// riven checksum a00efe0d

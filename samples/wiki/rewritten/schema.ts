@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "samples/wiki/wiki.ts",
     "folder": "samples/wiki/rewritten",
     "digest": "86a09e3aaa016ae7",
-    "parts": ["membrane", "durable"]
+    "parts": ["membrane", "durable"],
+    "compiled": {"wiki.js": "a9cd06c09100e74a"}
   },
   "roles": {
     "Wiki": {
@@ -69,4 +70,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Wiki.save": ["frozen"], "Wiki.read": ["frozen"], "Wiki.compare": ["frozen"]},
   "errors": ["NotFound", "EditConflict", "TooLong"]
 };
-// riven checksum 5b0b8249
+// riven checksum 04cade27

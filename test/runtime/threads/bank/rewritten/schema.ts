@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/bank/services.ts",
     "folder": "test/runtime/threads/bank/rewritten",
     "digest": "096924c1b7997286",
-    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"]
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"],
+    "compiled": {"services.js": "54db94aa5f087628"}
   },
   "roles": {
     "Bank": {
@@ -178,4 +179,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum aabc5d8a
+// riven checksum 5dc25fa4

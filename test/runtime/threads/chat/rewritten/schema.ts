@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/chat/chat.ts",
     "folder": "test/runtime/threads/chat/rewritten",
     "digest": "131dc89bb7037b5f",
-    "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"]
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"],
+    "compiled": {"chat.js": "77873f7ad81b60c7", "members.js": "36f1499e6411233e"}
   },
   "roles": {
     "Chat": {
@@ -263,4 +264,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum a9d66b65
+// riven checksum 0e0f2470

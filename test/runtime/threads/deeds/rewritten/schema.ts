@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/deeds/services.ts",
     "folder": "test/runtime/threads/deeds/rewritten",
     "digest": "9648c7e28715b264",
-    "parts": ["timers", "async", "membrane", "durable"]
+    "parts": ["timers", "async", "membrane", "durable"],
+    "compiled": {"services.js": "1653beccc9949e4b"}
   },
   "roles": {
     "Chain": {
@@ -132,4 +133,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum db0f2109
+// riven checksum edf81fa2

@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/gate/gate.ts",
     "folder": "test/runtime/threads/gate/rewritten",
     "digest": "d7f6599738d39006",
-    "parts": ["membrane", "durable"]
+    "parts": ["membrane", "durable"],
+    "compiled": {"gate.js": "211e91c6cb6c3932"}
   },
   "roles": {
     "Gate": {
@@ -43,4 +44,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Gate.admits": ["frozen"]}
 };
-// riven checksum 23f949d0
+// riven checksum 33c44b85

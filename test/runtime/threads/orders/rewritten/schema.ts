@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/orders/orders.ts",
     "folder": "test/runtime/threads/orders/rewritten",
     "digest": "9a62869f2aa8cfa3",
-    "parts": ["timers", "async", "service", "validation"]
+    "parts": ["timers", "async", "service", "validation"],
+    "compiled": {"orders.js": "4e06cdf16e94ae47"}
   },
   "roles": {
     "HostedOrders": {
@@ -164,4 +165,4 @@ export const schema: ProtocolSchema = {
   },
   "hidingClasses": ["Orders"]
 };
-// riven checksum d5dc5800
+// riven checksum c6ab205b

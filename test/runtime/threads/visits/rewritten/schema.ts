@@ -13,7 +13,8 @@ export const schema: ProtocolSchema = {
     "module": "test/runtime/threads/visits/visits.ts",
     "folder": "test/runtime/threads/visits/rewritten",
     "digest": "2fe338d66e74ef7b",
-    "parts": []
+    "parts": [],
+    "compiled": {"visits.js": "2d4ec4513abeb676"}
   },
   "roles": {
     "Visits": {
@@ -34,4 +35,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Visits.count": ["frozen"]}
 };
-// riven checksum def0e95b
+// riven checksum 5daaf5c7

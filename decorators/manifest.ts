@@ -115,9 +115,7 @@ export function withAncestors(folder: string): readonly string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...withAncestors(dirname(folder))];
 }
 
-/** Finds the nearest file or folder with a relative path, from `folder` upwards. */
-export function findUp(path: string, folder: string): string | undefined {
-  return withAncestors(folder)
-    .map((ancestor) => join(ancestor, path))
-    .find(exists);
+/** Finds the nearest folder, from `folder` upwards, that contains a relative path. */
+export function folderWith(path: string, folder: string): string | undefined {
+  return withAncestors(folder).find((ancestor) => exists(join(ancestor, path)));
 }

@@ -1,4 +1,5 @@
 /** The entry file through which tools use the passes of the compiler. Users import `index.ts` instead. */
+export { folderWith } from "../decorators/manifest.ts";
 export { inferFootprints } from "./analysis/footprints/inferFootprints.ts";
 export { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
@@ -30,7 +31,6 @@ export { type EmittedFile, isGenerated, mentionsMarker } from "./emit/text/emitt
 export { componentClass, componentFile } from "./emit/text/names.ts";
 export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/text/specifiers.ts";
 export { installedTypeScript, keepsDecorators, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
-export { folderWith } from "./loader/folderWith.ts";
 export { nearestConfig } from "./frontend/config/nearestConfig.ts";
 export { PLAN_FILE, findModule, hasService, isNamed, seemsToDeclareRole } from "./frontend/config/protocolFolder.ts";
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";

@@ -5,11 +5,11 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { folderWith } from "../../decorators/manifest.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { ScalingEdit } from "../diagnostics/guideTo.ts";
 import { readText } from "../diagnostics/sourceFiles.ts";
 import { replaceFiles } from "../emit/output/replaceFiles.ts";
-import { folderWith } from "../loader/folderWith.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { SharedField } from "../planner/sketchSteps.ts";

@@ -1,7 +1,13 @@
 /** Emits `manifest.json`, against which runtime/system/requireCurrent.ts compares the disk. */
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
-import { digestOfText, findUp, MANIFEST_FILE, type BuildManifest, type Manifest } from "../../decorators/manifest.ts";
+import {
+  digestOfText,
+  folderWith,
+  MANIFEST_FILE,
+  type BuildManifest,
+  type Manifest,
+} from "../../decorators/manifest.ts";
 import type { BuiltSources, ProtocolSchema } from "../../decorators/schema.ts";
 import { VERSION } from "../../decorators/version.ts";
 import { nearestConfig } from "../frontend/config/nearestConfig.ts";
@@ -55,7 +61,7 @@ export function identifyInputs(
   const hasService = plain.length > 0 || roles.some(({ isService }) => isService);
   // Another package of a workspace has its own settings, and its compiled files lie elsewhere.
   const own = modules.filter(
-    ({ fileName }) => findUp("package.json", fileName) === findUp("package.json", open.folder),
+    ({ fileName }) => folderWith("package.json", fileName) === folderWith("package.json", open.folder),
   );
   const compiled = hasService ? { compiled: digestCompiled(open, own) } : {};
   return {

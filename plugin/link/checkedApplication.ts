@@ -7,7 +7,7 @@ import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import {
   digestOfText,
-  findUp,
+  folderWith,
   isCurrent,
   MANIFEST_FILE,
   readManifest,
@@ -87,10 +87,10 @@ function inputsOf(folder: string): readonly string[] {
 }
 
 function rootAround(folder: string): string {
-  return dirname(findUp("package.json", folder) ?? join(folder, "package.json"));
+  return folderWith("package.json", folder) ?? folder;
 }
 
 function cacheOf(folder: string): string | undefined {
-  const packages = findUp("node_modules", folder);
-  return packages && join(packages, ".cache", "riven", "settings", digestOfText(relative(packages, folder)));
+  const project = folderWith("node_modules", folder);
+  return project && join(project, "node_modules/.cache/riven/settings", digestOfText(relative(project, folder)));
 }

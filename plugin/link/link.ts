@@ -7,10 +7,9 @@ import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbuild";
-import { findUp } from "../../decorators/manifest.ts";
+import { folderWith } from "../../decorators/manifest.ts";
 import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../loader/bindModule.ts";
 import { withCheapNames } from "../loader/binding/keepNames.ts";
-import { folderWith } from "../loader/folderWith.ts";
 import { readPackage } from "../loader/packageOf.ts";
 import { withLinesOnly } from "../loader/sourceMaps.ts";
 import { lookupsOfImport } from "./lookups.ts";
@@ -138,11 +137,11 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
  * file of its caller, as pino does for a transport.
  */
 function linkPackages(inputs: readonly string[], folder: string): void {
-  const [riven] = inputs
+  const [project] = inputs
     .filter((file) => !isInstalledJavaScript(file))
-    .flatMap((file) => findUp("node_modules/riven", dirname(file)) ?? []);
+    .flatMap((file) => folderWith("node_modules/riven", dirname(file)) ?? []);
   try {
-    if (riven !== undefined) symlinkSync(dirname(riven), join(folder, "node_modules"), "junction");
+    if (project !== undefined) symlinkSync(join(project, "node_modules"), join(folder, "node_modules"), "junction");
   } catch {
     // The link exists, or the file system has none. Few programs need it.
   }
@@ -225,7 +224,8 @@ function sources(options: BundleOptions, inputs: Set<string>): Plugin {
         // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
         const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
         const { buildSync } = builder.esbuild;
-        const configuration = tsconfig ?? findUp("tsconfig.json", dirname(path));
+        const project = folderWith("tsconfig.json", dirname(path));
+        const configuration = tsconfig ?? (project && join(project, "tsconfig.json"));
         const settings = { buildSync, tsconfig: configuration, onlyRecords: binding === "records" };
         const isBound = isProjectModule(path) && binding !== "none";
         const bound = isBound ? bindModule(prelude + text, path, settings) : undefined;
@@ -291,8 +291,9 @@ const installedPackages = (
         if (withRiven && isRivenFile(found.path)) return undefined;
         const isRiven = isRivenFile(found.path) || path === "riven" || path.startsWith("riven/");
         if (withPackages && !isRiven) return undefined;
-        const manifest = findUp("package.json", dirname(found.path));
-        for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
+        const owner = folderWith("package.json", dirname(found.path));
+        inputs.add(found.path);
+        if (owner !== undefined) inputs.add(join(owner, "package.json"));
         if (kind === "require-call") return { path: found.path, external: true };
         // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
         if (!isEsModule(found.path)) return { path: found.path, namespace: COMMONJS };

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { withAncestors } from "../../decorators/manifest.ts";
+import { folderWith, withAncestors } from "../../decorators/manifest.ts";
 import { isProjectModule } from "../loader/bindModule.ts";
 import { specifiersIn } from "../loader/findSources.ts";
 import { withBaseConfigs } from "./configurations.ts";
@@ -41,7 +41,8 @@ export function lookupsOfFolder(folder: string): readonly string[] {
 }
 
 function upToNearest(name: string, folder: string): readonly string[] {
-  const paths = withAncestors(folder).map((ancestor) => join(ancestor, name));
-  const nearest = paths.findIndex((path) => existsSync(path));
-  return nearest < 0 ? paths : paths.slice(0, nearest + 1);
+  const nearest = folderWith(name, folder) ?? "";
+  return withAncestors(folder)
+    .filter((ancestor) => ancestor.startsWith(nearest))
+    .map((ancestor) => join(ancestor, name));
 }

@@ -4,10 +4,10 @@
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
-import { readManifest, type BuildManifest } from "../../decorators/manifest.ts";
+import { folderWith, readManifest, type BuildManifest } from "../../decorators/manifest.ts";
 import { isProjectModule } from "./bindModule.ts";
 import { findOutputFolders, findSources, OUTPUT_FOLDER } from "./findSources.ts";
-import { folderWith, installedFolder } from "./folderWith.ts";
+import { installedFolder } from "./installedFolder.ts";
 import { dependsOnRiven, packageOf, readPackage, stemOf } from "./packageOf.ts";
 
 /** The absolute paths of the listed modules, with any extension. */

@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
-import { digestOfText, fingerprintOf, isCurrent, type Manifest } from "../../decorators/manifest.ts";
+import { digestOfText, fingerprintOf, folderWith, isCurrent, type Manifest } from "../../decorators/manifest.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import {
   findAheadModules,
@@ -16,7 +16,6 @@ import {
   mentionsAheadOrPure,
   seemsToImportAhead,
 } from "./findAheadModules.ts";
-import { folderWith } from "./folderWith.ts";
 import { overlay, overlayFile } from "./overlay.ts";
 import { ownLoader, ownModule } from "./ownModule.ts";
 

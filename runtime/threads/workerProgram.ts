@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { nodesOfKind } from "../../decorators/keyCode.ts";
-import { digestOfText, findUp, isCurrent, readManifest } from "../../decorators/manifest.ts";
+import { digestOfText, folderWith, isCurrent, readManifest } from "../../decorators/manifest.ts";
 import { describeHandlers, describeRole, moduleOfRole } from "../../decorators/markers.ts";
 import { hasPreload } from "../../decorators/nodeOptions.ts";
 import type { PlainService } from "../../decorators/plainService.ts";
@@ -156,8 +156,9 @@ function hidesValues({ constants: variables, sinks, keyed, methods, drawnKeys }:
 
 /** Returns undefined without a `node_modules` that may be written to. */
 function cacheFor(modules: readonly string[], content: unknown): string | undefined {
-  const packages = findUp("node_modules", dirname(modules[0] ?? ""));
-  if (packages === undefined) return undefined;
+  const project = folderWith("node_modules", dirname(modules[0] ?? ""));
+  if (project === undefined) return undefined;
+  const packages = join(project, "node_modules");
   // A new script changes none of the files that the check of the application has read.
   const [, script] = process.argv;
   const key = digestOfText(JSON.stringify([modules, content, script, exportConditions(), ownFile(), process.version]));

@@ -1,7 +1,8 @@
 /** The compiler options with which Riven reads a project, given those that the project declares. */
 import { ts, type CompilerOptions } from "ts-morph";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { cached } from "../../model/lookUp.ts";
-import { folderWith, installedFolder } from "../../loader/folderWith.ts";
+import { installedFolder } from "../../loader/installedFolder.ts";
 import { readPackage } from "../../loader/packageOf.ts";
 import { programLike } from "./programLike.ts";
 

@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { ts } from "ts-morph";
-import { folderWith } from "../../loader/folderWith.ts";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { isProtocolFile } from "./protocolFolder.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 

@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { folderWith } from "../../loader/folderWith.ts";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { readPackage } from "../../loader/packageOf.ts";
 import { cached } from "../../model/lookUp.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";

@@ -1,9 +1,9 @@
 /** An application that uses `Ahead`: a whole TypeScript project, of which Riven reads only what its predictors reach. */
 import { dirname, join, resolve } from "node:path";
 import { SyntaxKind, ts } from "ts-morph";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { folderWith } from "../../loader/folderWith.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import { CallGraph, isTopLevel } from "../ahead/callGraph.ts";

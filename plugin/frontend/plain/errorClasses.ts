@@ -2,7 +2,7 @@
 import { isBuiltin } from "node:module";
 import { dirname } from "node:path";
 import { ts } from "ts-morph";
-import { findUp } from "../../../decorators/manifest.ts";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { distinctBy } from "../../model/lists.ts";
 import type { ModuleExport } from "../../model/plainVerdict.ts";
 import { projectFile } from "../desugar/modules.ts";
@@ -78,7 +78,7 @@ export function errorClassesOf({
     // Separate types may be installed without their package.
     const hasOnlyTypes =
       resolvedModule?.resolvedFileName.includes("/@types/") === true &&
-      findUp(`node_modules/${packageNamedBy(specifier.text) ?? ""}`, dirname(from)) === undefined;
+      folderWith(`node_modules/${packageNamedBy(specifier.text) ?? ""}`, dirname(from)) === undefined;
     if (resolvedModule === undefined || hasOnlyTypes) return [];
     return [...found].map((name) => ({ name, package: specifier.text }));
   };

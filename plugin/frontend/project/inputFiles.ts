@@ -5,9 +5,9 @@
 import { createHash } from "node:crypto";
 import { dirname, join, resolve } from "node:path";
 import { ts } from "ts-morph";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
 import { withBaseConfigs } from "../../link/configurations.ts";
-import { folderWith } from "../../loader/folderWith.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
 import { withWorkspaceSources } from "../config/workspaceSources.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";

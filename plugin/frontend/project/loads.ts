@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { folderWith } from "../../loader/folderWith.ts";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { readPackage, stemOf } from "../../loader/packageOf.ts";
 import { evaluationOrder, loadedBy } from "../desugar/modules.ts";
 import { analysedRoles } from "../syntax/riven/roleDeclarations.ts";

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, dirname, join, resolve } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { names } from "../../analysis/quote.ts";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
@@ -10,7 +11,6 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { readText } from "../../diagnostics/sourceFiles.ts";
 import type { Span } from "../../model/span.ts";
 import { specifiersIn } from "../../loader/findSources.ts";
-import { folderWith } from "../../loader/folderWith.ts";
 import { nearestConfig } from "../config/nearestConfig.ts";
 import { installedTypeScript, optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
 import {

@@ -2,10 +2,10 @@
 import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { packageNamedBy } from "../inPlace/foreignNames.ts";
 import { typeScriptPath } from "../../diagnostics/typeScriptPath.ts";
 import { findSources, isTestPath, specifiersIn } from "../../loader/findSources.ts";
-import { folderWith } from "../../loader/folderWith.ts";
 import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import { hostLike } from "../config/programLike.ts";

@@ -9,7 +9,7 @@
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { installedFolder } from "../../loader/folderWith.ts";
+import { installedFolder } from "../../loader/installedFolder.ts";
 import { dependenciesOf, readPackage } from "../../loader/packageOf.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";

@@ -1,5 +1,5 @@
 /** Finds out which installed packages load which. */
-import { installedFolder } from "../../loader/folderWith.ts";
+import { installedFolder } from "../../loader/installedFolder.ts";
 import { dependenciesOf, readPackage } from "../../loader/packageOf.ts";
 
 /** Names a package and all that it may load. `Big.DP = 2` also reaches a library of prices that is built on `big.js`. */

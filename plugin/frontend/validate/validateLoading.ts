@@ -1,9 +1,9 @@
 /** Checks that a running program has the modules that the analysis has read, and that a loader can bind them. */
 import { posix } from "node:path";
 import { Node, ts } from "ts-morph";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { CONTINUATION_ROWS } from "../../core/library/continuationModels.ts";
 import { canonicalName, findRow } from "../../core/library/table.ts";
-import { folderWith } from "../../loader/folderWith.ts";
 import { dependsOnRiven, readPackage } from "../../loader/packageOf.ts";
 import { isByPath, listLoads, type Load } from "../project/loads.ts";
 import { externalName } from "../syntax/externalName.ts";

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { Option } from "commander";
 import { runInMemory } from "../../cluster/load/runInMemory.ts";
 import { hasFailed, type RunResult } from "../../cluster/load/runResult.ts";
-import { findUp } from "../../../decorators/manifest.ts";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { runAsCluster } from "../../cluster/local/clusterUnderLoad.ts";
 import { bundleProgram, withExternalOption } from "../clusterOptions.ts";
 import type { RivenCommand } from "../command.ts";
@@ -90,7 +90,7 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
     run = await runInMemory(system, { ...common, data: options.data && resolve(io.cwd, options.data) });
   } else {
     const { text: bundle, sourceMap } = await bundleProgram(folder, io, program, { external: options.external });
-    run = await runAsCluster(system, { ...common, bundle, sourceMap, packages: findUp("node_modules", path) });
+    run = await runAsCluster(system, { ...common, bundle, sourceMap, project: folderWith("node_modules", path) });
   }
   const text = [renderRun(run, colours), ...(system.generated === undefined ? [] : [GENERATED_NOTE])].join("\n\n");
   return { text, result: run, failed: hasFailed(run) };

@@ -41,8 +41,8 @@ export interface ClusterRunOptions
   extends Omit<RunOptions, "data">, Pick<LocalOptions, "insecureLoopback" | "sourceMap"> {
   /** The text of the bundle that holds the system and its rewrite. */
   readonly bundle: string;
-  /** The `node_modules` folder with the packages that the bundle omits. */
-  readonly packages?: string | undefined;
+  /** The folder whose `node_modules` has the packages that the bundle omits. */
+  readonly project?: string | undefined;
   /** The directory in which the data is stored during the run. @defaultValue The temporary directory. */
   readonly parent?: string | undefined;
 }
@@ -88,14 +88,15 @@ export class ClusterUnderLoad {
    * @throws Error when a process cannot start. All others are stopped first.
    */
   static async start(system: SystemDefinition, options: ClusterRunOptions): Promise<ClusterUnderLoad> {
-    const { rewritten, partitions, packages, log = logToStandardError } = options;
+    const { rewritten, partitions, project, log = logToStandardError } = options;
     const { clients = RUN_DEFAULTS.clients, inflight = RUN_DEFAULTS.inflight } = options;
     const program = { system, rewritten };
     const listed = clientInstances(deploy(system, { rewritten, clients })).map(printLogical);
     const file = planCluster(program, { partitions, clients: listed });
     const deployment = deployWithDrivers(program, file);
     const directory = temporaryDirectory("riven-cluster-", options.parent);
-    if (packages !== undefined) symlinkSync(packages, join(directory.path, "node_modules"), "junction");
+    if (project !== undefined)
+      symlinkSync(join(project, "node_modules"), join(directory.path, "node_modules"), "junction");
     const cluster = await LocalCluster.prepare({ ...options, directory: directory.path, file, log });
     const running = new ClusterUnderLoad(cluster, deployment, directory, inflight);
     try {

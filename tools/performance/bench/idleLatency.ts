@@ -1,6 +1,6 @@
 /** Measures the latency of one command at a time with real processes, which shows the cost of the hops that a rewrite adds. */
 import { dirname } from "node:path";
-import { findUp } from "../../../decorators/manifest.ts";
+import { folderWith } from "../../../decorators/manifest.ts";
 import { createBundle } from "../../../plugin/link/linkServer.ts";
 import type { RunResult } from "../../cluster/load/runResult.ts";
 import { ClusterUnderLoad } from "../../cluster/local/clusterUnderLoad.ts";
@@ -52,7 +52,7 @@ async function runIdle({ system, launch }: Contender, options: LatencyOptions): 
   const running = await ClusterUnderLoad.start(system, {
     bundle,
     sourceMap,
-    packages: findUp("node_modules", dirname(modulePath)),
+    project: folderWith("node_modules", dirname(modulePath)),
     rewritten,
     partitions,
     clients,

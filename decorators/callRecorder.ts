@@ -7,6 +7,8 @@ export interface CallRecorder {
   recordClass(target: Constructor, name: string): Constructor | undefined;
   /** Wraps the application's methods of a service that runs as components, in place. */
   recordService(methods: object, name: string, args: readonly unknown[]): void;
+  /** Runs code whose constructions and calls are not recorded. */
+  without<T>(work: () => T): T;
 }
 
 /** A property of `process`, which Jest's sandbox copies, unlike the globals. */

@@ -3,6 +3,7 @@
  * description as the predicted ones, so that a wrong prediction costs time and nothing else.
  */
 import { isPromise } from "node:util/types";
+import { asksForRealThreads, isInRunner } from "../wire/runnerProcess.ts";
 import { AUDIT_INTERVAL, AuditSchedule } from "./auditSchedule.ts";
 import { describeValues } from "./describeValues.ts";
 import type { Pool, PoolComponent, PoolTask } from "./pool.ts";
@@ -17,6 +18,8 @@ const MOST_ENDED_WORKERS = 4;
 
 /** A handler may leave its work to a later turn. The results that it has not taken are kept, within these bounds. */
 const UNCLAIMED = { milliseconds: 2000, count: 1024, size: 16 * 1024 * 1024 };
+
+const UNDER_RUNNER = "a worker would miss the mocks of the test runner, and RIVEN_THREADS is not real";
 
 /** One predicted call. */
 export class Job implements PoolTask {
@@ -56,7 +59,7 @@ export class PredictedFunction implements PureStatistics {
   misses = 0;
   lastMiss: string | undefined;
   /** Why its calls are no longer predicted. */
-  #distrust: string | undefined;
+  #distrust = !asksForRealThreads() && isInRunner() ? UNDER_RUNNER : undefined;
   readonly #jobs = new Map<string, Job>();
   /** In the order of their release, with their size at that time. */
   readonly #unclaimed = new Map<Job, number>();

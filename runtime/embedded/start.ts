@@ -1,7 +1,7 @@
 /** Runs a whole system on the calling thread. */
 import { serverInstances } from "../system/targets.ts";
 import type { OpenLog } from "../host/interfaces/durablePart.ts";
-import { NodeRuntime } from "../host/nodeRuntime.ts";
+import { NodeRuntime, type NodeRuntimeOptions } from "../host/nodeRuntime.ts";
 import { type Receive, directTransport } from "../wire/transport.ts";
 import { embedSystem } from "./embed.ts";
 import type { EmbeddedSystem, Servers, ServersOptions, StartOptions } from "./embeddedSystem.ts";
@@ -16,32 +16,19 @@ export function start(options: Omit<StartOptions, "threads">): Promise<EmbeddedS
 
 async function openServers({ deployment, data, log, toClients }: ServersOptions): Promise<Servers> {
   const isForClient = ({ destination }: Message): boolean => deployment.roles.get(destination.role)?.external === true;
-  const logs: OpenLog[] = [];
   let receive: Receive;
-  let runtime: NodeRuntime;
-  try {
-    runtime = new NodeRuntime({
-      parts: ALL_PARTS,
-      deployment,
-      instances: serverInstances(deployment),
-      data: data?.path,
-      onLogOpened: (opened) => logs.push(opened),
-      log,
-      transport: (toServers) => {
-        receive = toServers;
-        return directTransport((messages) => {
-          toClients(messages.filter(isForClient));
-          receive(new MessageList(messages.filter((message) => !isForClient(message))));
-        });
-      },
-    });
-    data?.recordLogs();
-  } catch (error) {
-    // An instance may refuse the state that it has restored. No log may write once the directory is unlocked.
-    await Promise.allSettled(logs.map((opened) => opened.close()));
-    throw error;
-  }
-  runtime.start();
+  const runtime = await startRuntime(data, {
+    parts: ALL_PARTS,
+    deployment,
+    log,
+    transport: (toServers) => {
+      receive = toServers;
+      return directTransport((messages) => {
+        toClients(messages.filter(isForClient));
+        receive(new MessageList(messages.filter((message) => !isForClient(message))));
+      });
+    },
+  });
   return {
     createTransport: (onAdmitted) =>
       directTransport((messages) => {
@@ -54,4 +41,24 @@ async function openServers({ deployment, data, log, toClients }: ServersOptions)
       await runtime.stop();
     },
   };
+}
+
+/** Constructs and starts all servers. */
+export async function startRuntime(
+  data: ServersOptions["data"],
+  options: Omit<NodeRuntimeOptions, "instances" | "data" | "onLogOpened">,
+): Promise<NodeRuntime> {
+  const logs: OpenLog[] = [];
+  let runtime: NodeRuntime;
+  try {
+    const instances = serverInstances(options.deployment);
+    runtime = new NodeRuntime({ ...options, instances, data: data?.path, onLogOpened: (opened) => logs.push(opened) });
+    data?.recordLogs();
+  } catch (error) {
+    // An instance may refuse the state that it has restored. No log may write once the directory is unlocked.
+    await Promise.allSettled(logs.map((opened) => opened.close()));
+    throw error;
+  }
+  runtime.start();
+  return runtime;
 }

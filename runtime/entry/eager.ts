@@ -12,7 +12,9 @@ import * as client from "../tcp/process/connect.ts";
 import * as server from "./server.ts";
 import * as causes from "../threads/causeTable.ts";
 import * as clusterService from "../threads/clusterService.ts";
+import * as testThread from "../threads/embedOnThisThread.ts";
 import * as hostedService from "../threads/hostedService.ts";
+import * as directLink from "../threads/plain/directLink.ts";
 import * as plainService from "../threads/plain/startPlain.ts";
 import * as service from "../threads/service.ts";
 import * as threads from "../threads/startThreads.ts";
@@ -30,6 +32,8 @@ CALLER_PARTS.spans.module = spans;
 CALLER_PARTS.storage.module = storage;
 service.SERVICE_KINDS.hosted.module = hostedService;
 service.SERVICE_KINDS.plain.module = plainService;
+plainService.DIRECT_LINK.module = directLink;
 threads.CAUSES.module = causes;
+threads.THIS_THREAD.module = testThread;
 
 export * from "./index.ts";

@@ -56,6 +56,18 @@ const THREAD = randomUUID();
 const tests: Test[] = [];
 const instances = new WeakMap<object, Instance>();
 
+let isPaused = false;
+
+function without<T>(work: () => T): T {
+  const wasPaused = isPaused;
+  isPaused = true;
+  try {
+    return work();
+  } finally {
+    isPaused = wasPaused;
+  }
+}
+
 /** Adds an instance to the current test, or begins the next one. */
 function addInstance(role: string, args: readonly unknown[]): Instance | undefined {
   if (tests.at(-1)?.calls !== 0) {
@@ -77,7 +89,7 @@ const recordClass: CallRecorder["recordClass"] = (target, role) => {
     wrap(target.prototype as Record<string, unknown>, method, parameters, instanceOf);
   const recorded = new Proxy(target, {
     construct(_, args, newTarget) {
-      const instance = addInstance(role, withoutHandles(args, signatures.parameters));
+      const instance = isPaused ? undefined : addInstance(role, withoutHandles(args, signatures.parameters));
       if (first?.test !== instance?.test) first = instance;
       if (instance === undefined) return Reflect.construct(target, args, newTarget) as object;
       const object = Reflect.construct(target, observing(args, signatures.parameters, instance), newTarget) as object;
@@ -107,7 +119,7 @@ function wrap(
   if (original === undefined) return;
   const recorded = function (this: object, ...args: unknown[]): unknown {
     const instance = instanceOf(this);
-    if (instance === undefined) return original.apply(this, args);
+    if (instance === undefined || isPaused) return original.apply(this, args);
     const observed = observing(args, parameters, instance);
     if (instance.isRunning) return original.apply(this, observed);
     const returned = recordCall(
@@ -182,4 +194,4 @@ function isPromise(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as { then?: unknown } | undefined)?.then === "function";
 }
 
-Reflect.set(process, CALL_RECORDER, { recordClass, recordService } satisfies CallRecorder);
+Reflect.set(process, CALL_RECORDER, { recordClass, recordService, without } satisfies CallRecorder);

@@ -16,3 +16,6 @@ export function threadOwner(): ThreadOwner {
 export function takeThread(as: Exclude<ThreadOwner, "application">): void {
   owner = as;
 }
+
+/** Stubs are allowed once this thread hosts a service for a test, which may replace a method at any time. */
+export const stubs = { areAllowed: false };

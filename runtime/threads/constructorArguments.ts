@@ -18,6 +18,12 @@ export function requirePlainArguments(
   );
 }
 
+/** Takes the clones of what {@link reshapedIn} has listed. */
+export function restoreShapes(objects: readonly object[]): void {
+  for (const object of objects)
+    Object.setPrototypeOf(object, ArrayBuffer.isView(object) ? (Buffer.prototype as object) : null);
+}
+
 /** See `CommonData.reshaped`. */
 export function reshapedIn(root: object): readonly object[] {
   const objects = new Set([root]);

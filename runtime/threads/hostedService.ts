@@ -12,7 +12,7 @@ import { refusingAliases, sendingHandles } from "./sendArguments.ts";
 import { APPLICATION, asRewrite, callsOf } from "./serviceClient.ts";
 import { methodsOf } from "./serviceMethods.ts";
 import { keepObjects, type ServiceStart, type StartedService } from "./serviceStart.ts";
-import { embedOnThreads } from "./startThreads.ts";
+import { embedOnThreads, THIS_THREAD } from "./startThreads.ts";
 
 export async function startHosted(start: ServiceStart, built: BuiltServices): Promise<StartedService> {
   const { role, name, id, args = [], data, ports, log, threads, program } = start;
@@ -29,9 +29,11 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
   const isPartitioned = components[MAIN]?.partitioned === true;
   const partitions = isPartitioned ? start.partitions : 1;
   const system = { name, roles: [{ role, ids: [id], configuration }] };
-  const given = partsOfArguments(args, own?.parameters ?? []);
-  const settings = { program, threads, mayExitWhenIdle: true, application, given };
-  const embedded = await embedOnThreads({ system, rewritten, partitions, data, ports, log }, settings);
+  const options = { system, rewritten, partitions, data, ports, log };
+  const settings = { program, threads, mayExitWhenIdle: true, application };
+  const embedded = start.isOnThisThread
+    ? await (await THIS_THREAD.load()).embedOnThisThread(options, application)
+    : await embedOnThreads(options, { ...settings, given: partsOfArguments(args, own?.parameters ?? []) });
   const callOf = callsOf(role, embedded.connect(APPLICATION), Infinity);
   const methods = methodsOf(role, (method) => {
     const call = callOf(method);
@@ -47,15 +49,23 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
 }
 
 /** Only a service that uses an object of the application gets its port, and so pays for the contexts of its calls. */
-function rewriteOf({ role, name }: ServiceStart, built: BuiltServices): RewrittenSystem {
+function rewriteOf({ role, name, isOnThisThread }: ServiceStart, built: BuiltServices): RewrittenSystem {
   const described = selectHosted(asRewrite(built), name);
-  const { roles = [role], sinks = [] } = described;
+  const { roles = [role] } = described;
+  // On one thread, the sinks that the service calls are the application's own.
+  const sinks = isOnThisThread ? [] : (described.sinks ?? []);
   const schema = described.schema && withSinksAsHandles(described.schema, name);
   const own = schema?.roles[name];
   const callsBack = sinks.length > 0 || findUseOfApplication(own) !== undefined;
   // This thread has no loader, so it compares only the constants that are exported.
   const constants = described.constants?.filter(({ beside }) => beside === undefined);
-  return { ...described, roles, constants, ...(schema && callsBack && { schema: withApplicationPort(schema, name) }) };
+  return {
+    ...described,
+    roles,
+    sinks,
+    constants,
+    ...(schema && callsBack && { schema: withApplicationPort(schema, name) }),
+  };
 }
 
 /** A cluster's servers construct such an argument themselves, so the build has not made it a handle. */

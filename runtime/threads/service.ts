@@ -12,6 +12,7 @@ import { nameOfService } from "./serviceMethods.ts";
 import type { ThreadOptions } from "./serviceOptions.ts";
 import type { ServiceStart, StartedService } from "./serviceStart.ts";
 import { countThreads } from "./startWorkers.ts";
+import { staysOnThisThread } from "./testRunner.ts";
 import { prepareProgram } from "./workerProgram.ts";
 
 /** An application imports only the code for its kind of service. */
@@ -29,6 +30,7 @@ export async function startService<R extends object>(
   const { data, log = standardLog() } = options;
   const name = nameOfService(role);
   const threads = countThreads(options.threads);
+  const isOnThisThread = staysOnThisThread(role);
   if (data === undefined && describeDurable(role).length > 0) throw needsDirectory(name);
   const program = await prepareProgram([role], "service", log);
   try {
@@ -38,7 +40,17 @@ export async function startService<R extends object>(
     if (options.checkSources !== false) requireCurrent(built.sources, role, WITHOUT_SOURCES);
     const partitions = (await storedPartitions(name, data)) ?? threads;
     const [id = ""] = defaultIds(name, 1);
-    const start: ServiceStart = { ...options, role, name, id, log, threads, partitions, program: program.module };
+    const start: ServiceStart = {
+      ...options,
+      role,
+      name,
+      id,
+      log,
+      threads,
+      partitions,
+      program: program.module,
+      isOnThisThread,
+    };
     const started =
       plain === undefined
         ? await (await SERVICE_KINDS.hosted.load()).startHosted(start, built)
@@ -62,7 +74,8 @@ async function storedPartitions(name: string, data: string | undefined): Promise
 }
 
 /** For example `Visits runs as 4 partitions on 4 threads, by page.` */
-function describeLayout({ name, threads }: ServiceStart, { partitions, keys }: StartedService): string {
+function describeLayout({ name, threads, isOnThisThread }: ServiceStart, { partitions, keys }: StartedService): string {
+  if (isOnThisThread) return `${name} runs on the thread that has loaded it. RIVEN_THREADS=real gives it workers.`;
   if (keys === undefined) return `${name} runs whole on one thread.`;
   const count = (number: number, noun: string): string => `${String(number)} ${noun}${number === 1 ? "" : "s"}`;
   const layout = `${count(partitions, "partition")} on ${count(Math.min(threads, partitions), "thread")}`;

@@ -22,6 +22,8 @@ export interface ServiceStart extends ThreadOptions {
   /** Those of the stored data, or else one for each thread. */
   readonly partitions: number;
   readonly program: ThreadProgram;
+  /** True under a test runner; see testRunner.ts. */
+  readonly isOnThisThread: boolean;
 }
 
 export interface StartedService {

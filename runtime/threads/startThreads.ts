@@ -11,11 +11,15 @@ import { inEmptyContext } from "../wire/asyncContext.ts";
 import type { ThreadProgram } from "./threadProgram.ts";
 import { countThreads, startWorkers } from "./startWorkers.ts";
 import { systemDataOf } from "./systemData.ts";
+import { staysOnThisThread } from "./testRunner.ts";
 import { ThreadServers } from "./threadServers.ts";
 import { prepareProgram } from "./workerProgram.ts";
 
 /** Only a system that calls the application back needs this. */
 export const CAUSES = new OnDemand(() => import("./causeTable.ts"));
+
+/** Only a test needs this. */
+export const THIS_THREAD = new OnDemand(() => import("./embedOnThisThread.ts"));
 
 export interface ThreadSettings {
   readonly program: ThreadProgram;
@@ -34,6 +38,7 @@ export async function startThreads(options: StartOptions): Promise<EmbeddedSyste
   const { system, rewritten = system.rewritten, log = standardLog() } = options;
   const threads = countThreads(options.threads);
   const roles = system.roles.map(({ role }) => role);
+  if (roles.some(staysOnThisThread)) return (await THIS_THREAD.load()).embedOnThisThread({ ...options, log });
   const program = await prepareProgram(roles, rewritten === undefined ? "roles" : "rewrite", log, rewritten?.sources);
   try {
     return await embedOnThreads({ ...options, log }, { program: program.module, threads, mayExitWhenIdle: false });

@@ -1,7 +1,6 @@
 /** The main thread's end of a system on threads. It carries the messages of all clients, and answers the ports. */
 import type { PortCalls } from "../host/interfaces/asyncPart.ts";
 import type { ApplicationPort } from "../system/applicationPort.ts";
-import { roleSchemaOf } from "../schema/roleSchema.ts";
 import { serverInstances } from "../system/targets.ts";
 import type { Message } from "../wire/message.ts";
 import { isResumption } from "../wire/reservedHandlers.ts";
@@ -9,23 +8,21 @@ import type { ClientTransport } from "../client/clientRuntime.ts";
 import type { Servers, ServersOptions } from "../embedded/embeddedSystem.ts";
 import type { Backlogs } from "./backlogs.ts";
 import type { CauseTable } from "./causeTable.ts";
+import { deliveryOf } from "./delivery.ts";
 import { Shutdown } from "./shutdown.ts";
 import { ThreadLinks } from "./threadLinks.ts";
 import { Throttle } from "./throttle.ts";
 import { WholeTurns } from "./wholeTurns.ts";
 import type { Workers } from "./workers.ts";
 import { takeMessages } from "../wire/arrival.ts";
-import { afterMicrotasks, nextTurn } from "../wire/asyncContext.ts";
+import { nextTurn } from "../wire/asyncContext.ts";
 
 export class ThreadServers implements Servers {
   readonly workers: Workers;
   readonly shutdown: Shutdown;
-  readonly #options: ServersOptions;
   readonly #causes: CauseTable | undefined;
   readonly #links: ThreadLinks;
   readonly #ports: PortCalls | undefined;
-  /** By the number of an instance. */
-  readonly #isPort: readonly boolean[];
   readonly #throttle: Throttle<Message>;
   #isFlushDue = false;
 
@@ -38,15 +35,14 @@ export class ThreadServers implements Servers {
   ) {
     const { deployment, openPorts, log } = options;
     const thread = workers.ports.length - 1;
-    this.#options = options;
     this.workers = workers;
     this.#causes = causes;
     const instances = serverInstances(deployment);
     this.#ports = openPorts?.({ deployment, instances, log, application, send: (reply) => this.#append(reply) });
-    this.#isPort = deployment.instances.map(({ role }) => roleSchemaOf(deployment.schema, role)?.isPort === true);
+    const deliver = deliveryOf(options, this.#ports);
     const turns = new WholeTurns<Message>(backlogs, (messages, sender) => {
       workers.receiveReports(sender);
-      if (workers.checkCode()) this.#receive(messages);
+      if (workers.checkCode()) deliver(messages);
     });
     this.#links = new ThreadLinks({
       deployment,
@@ -91,29 +87,6 @@ export class ThreadServers implements Servers {
     await this.shutdown.stop();
     await this.#ports?.close();
     this.#causes?.close();
-  }
-
-  /**
-   * Delivers replies and the calls of ports in their order. A caller that subscribes after `await game.join(room)` must
-   * get the next event, so its continuation runs first.
-   */
-  #receive(messages: readonly Message[], start = 0): void {
-    const ports = this.#ports;
-    if (ports === undefined) return this.#options.toClients(messages);
-    const isForPort = (index: number): boolean =>
-      index < messages.length && this.#isPort[(messages[index] as Message).destination.number] === true;
-    let next = start;
-    for (; isForPort(next); next++) this.#callPort(ports, messages[next] as Message);
-    let end = next;
-    while (end < messages.length && !isForPort(end)) end++;
-    if (end > next) this.#options.toClients(messages.slice(next, end));
-    if (end < messages.length) afterMicrotasks(() => this.#receive(messages, end));
-  }
-
-  #callPort(ports: PortCalls, message: Message): void {
-    const { from, ask: { component = 0, partition = 0 } = {} } = message;
-    const asker = this.#options.deployment.roles.get(from.role)?.instances.get(from.id)?.[component]?.[partition];
-    if (asker !== undefined) ports.call(asker, message);
   }
 
   /** Sends the reply of a port, which has no client whose turn would end with a flush. */

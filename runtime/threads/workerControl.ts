@@ -13,6 +13,7 @@ import type { Log } from "../wire/log.ts";
 import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { forwardOutput } from "./consoleOutput.ts";
+import { restoreShapes } from "./constructorArguments.ts";
 import { PureSampler } from "./pureAudit.ts";
 import { endReplay } from "./replayEnvironment.ts";
 import { cacheStacks } from "./stackCache.ts";
@@ -38,8 +39,7 @@ export class WorkerControl<System extends CommonData> {
       fail: (reason) => this.#report({ kind: "failure", reason }),
       log: this.log,
     }).call;
-    for (const object of this.setup.system.reshaped)
-      Object.setPrototypeOf(object, ArrayBuffer.isView(object) ? (Buffer.prototype as object) : null);
+    restoreShapes(this.setup.system.reshaped);
     const { ports, backlogs, thread } = this.setup;
     forwardOutput(new Backlogs(ports.length, backlogs).consoleOf(thread), (output) => this.#report(output));
   }

@@ -3,8 +3,11 @@
  * serves many calls, so the context that it happens to inherit would be that of another request.
  */
 import { AsyncResource } from "node:async_hooks";
+import { setImmediate } from "node:timers";
+import { runInThisContext } from "node:vm";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { Cause } from "./cause.ts";
+import { IS_SANDBOXED } from "./runnerProcess.ts";
 
 /** The context of the code that constructs it. */
 export class CallerContext extends AsyncResource implements Cause {
@@ -55,7 +58,9 @@ export function inContextOf<T>(cause: Cause | undefined, work: () => T): T {
 /** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
 export const nextTurn: (run: () => void) => void = setImmediate;
 
-const nextTick = process.nextTick.bind(process);
+/** Jest gives a test a copy of `process`, which it may have faked before this module loads. */
+const realProcess = IS_SANDBOXED ? (runInThisContext("process") as NodeJS.Process) : process;
+const nextTick = realProcess.nextTick.bind(realProcess);
 
 /** Runs a function in this turn of the event loop, once all microtasks have run, including those that they queue. */
 export function afterMicrotasks(run: () => void): void {

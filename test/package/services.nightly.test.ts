@@ -260,13 +260,24 @@ it("runs after riven/transformer, without its sources", () => {
   expect(node(cwd, "dist/main.js")).toContain(`passed\n${EXPECTED}\n`);
 });
 
-it.each([
-  ["ts-jest alone", { preset: "ts-jest" }],
-  ["riven/transformer", { transform: { "\\.ts$": "riven/transformer" } }],
-])("runs in Jest with %s", (name, config) => {
-  const files = { "jest.config.json": config, ...testFile("declare const test: Function, expect: Function;") };
-  const cwd = createApplication(`jest-${name.replaceAll(/\W/g, "")}`, "commonjs", { isolatedModules: true }, files);
-  expect(node(cwd, tool("jest/bin/jest.js"), "-i", "--cacheDirectory", join(scratch, "cache"))).toMatch(/^passed/);
+describe("in Jest", () => {
+  function runJest(name: string, config: object, setUp = ""): string {
+    const test = testFile(`declare const test: Function, expect: Function; ${setUp}`);
+    const cwd = createApplication(name, "commonjs", { isolatedModules: true }, { "jest.config.json": config, ...test });
+    return node(cwd, tool("jest/bin/jest.js"), "-i", "--cacheDirectory", join(scratch, "cache"));
+  }
+
+  it("runs with riven/transformer", () => {
+    expect(runJest("jest-transformer", { transform: { "\\.ts$": "riven/transformer" } })).toMatch(/^passed/);
+  });
+
+  it("runs on real threads with ts-jest alone", () => {
+    expect(runJest("jest-real", { preset: "ts-jest" }, 'process.env.RIVEN_THREADS = "real";')).toMatch(/^passed/);
+  });
+
+  it("otherwise names both, because the class is hosted and waits", () => {
+    expect(runJest("jest-alone", { preset: "ts-jest" })).toMatch(/^failed[^]*riven\/transformer.*RIVEN_THREADS=real/);
+  });
 });
 
 it("runs in Vitest", () => {

@@ -1,5 +1,6 @@
 /** Intercepts the properties that an instance receives after its construction. */
 import toFastProperties from "to-fast-properties";
+import { stubs } from "../../state/owner.ts";
 import { isAccessor, methodGetters } from "./trackedRecord.ts";
 
 /** Handles the properties that an object does not have yet. */
@@ -14,8 +15,9 @@ interface LateProperties {
 }
 
 const late = new WeakMap<object, LateProperties>();
-const prototypes = new WeakMap<object, object>();
-/** The inverse of {@link prototypes}. */
+/** The replacements of prototypes: with copies of the methods, and without. */
+const [copying, forwarding] = [new WeakMap<object, object>(), new WeakMap<object, object>()];
+/** The inverse of both. */
 const declared = new WeakMap<object, object>();
 
 /** Returns the prototype of an object's class. A copy of an instance may have inherited the membrane's replacement. */
@@ -32,6 +34,7 @@ export function interceptLateProperties(instance: object, properties: LateProper
   toFastProperties(instance); // Redefining fields put V8 in dictionary mode, which is five times slower.
   const prototype = declaredPrototypeOf(instance);
   if (prototype === null) return;
+  const prototypes = stubs.areAllowed ? forwarding : copying;
   const known = prototypes.get(prototype) ?? lateFieldPrototype(prototype);
   prototypes.set(prototype, known);
   declared.set(known, prototype);
@@ -56,7 +59,8 @@ function lateFieldPrototype(prototype: object): object {
   const methods = Object.create(fallback) as object;
   for (const inherited of chainOf(prototype).reverse()) {
     // A member may not be configurable, but an override must replace the copy.
-    for (const name of Reflect.ownKeys(inherited))
+    // A copy would miss a spy, or outlive it.
+    for (const name of Reflect.ownKeys(inherited).filter((key) => key === "constructor" || !stubs.areAllowed))
       Object.defineProperty(methods, name, { ...Object.getOwnPropertyDescriptor(inherited, name), configurable: true });
   }
   for (const [name, { value, writable, enumerable = false }] of Object.entries(

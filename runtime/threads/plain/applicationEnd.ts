@@ -3,21 +3,15 @@ import { TRACED_CALLS } from "../../client/rejectAtCaller.ts";
 import type { ApplicationPort } from "../../system/applicationPort.ts";
 import { readReply, type Outcome } from "../../system/replies.ts";
 import type { LogicalAddress } from "../../wire/address.ts";
-import { afterMicrotasks, CallerContext, inContextOf, inEmptyContext, nextTurn } from "../../wire/asyncContext.ts";
+import { afterMicrotasks, CallerContext, inContextOf } from "../../wire/asyncContext.ts";
 import type { Log } from "../../wire/log.ts";
-import type { Backlogs } from "../backlogs.ts";
-import { chargeOf, FrameLinks } from "../frameLinks.ts";
+import type { FrameLinks } from "../frameLinks.ts";
 import type { ServiceCall } from "../serviceMethods.ts";
-import { Shutdown } from "../shutdown.ts";
-import { Throttle } from "../throttle.ts";
-import { WholeTurns } from "../wholeTurns.ts";
-import type { Workers } from "../workers.ts";
 import { callEncoderOf } from "./callEncoder.ts";
 import type { DescribedMethod, KnownPath, PlainDescription } from "./describePlain.ts";
 import { ANSWER, CALL, END_OF_TURN, FORGET, KEEP, NO_CALL, OPERATIONS, REPLY, TELL, USE } from "./entries.ts";
-import { encodeOutcome, EntryWriter, readEntries, type Entry } from "./entries.ts";
-import { ALL_THREADS, notSent, PendingCalls, type Call } from "./pendingCalls.ts";
-import { SweepOrder } from "./sweepOrder.ts";
+import { encodeOutcome, type Entry, type EntryWriter } from "./entries.ts";
+import { ALL_THREADS, notSent, PendingCalls, type Call, type PendingCallsOptions } from "./pendingCalls.ts";
 
 export interface ApplicationEndOptions {
   readonly description: PlainDescription;
@@ -26,50 +20,36 @@ export interface ApplicationEndOptions {
   readonly log: Log;
 }
 
+/** The way to the instances of a service. It passes their entries to {@link ApplicationEnd.receive}. */
+export interface ServiceLink extends PendingCallsOptions {
+  readonly threads: number;
+  readonly frames: Pick<FrameLinks<EntryWriter>, "writerTo" | "count">;
+  /** @param append Writes the call to the frames, now or later. */
+  send(call: Call, append: (call: Call) => void): void;
+  /** Sends what has been written, now or in a later turn. */
+  requestFlush(): void;
+}
+
 const NO_RESULT: Outcome = { value: undefined };
 
 export class ApplicationEnd {
-  readonly workers: Workers;
-  readonly shutdown: Shutdown;
   readonly #options: ApplicationEndOptions;
   readonly #threads: number;
-  readonly #links: FrameLinks<EntryWriter>;
-  readonly #throttle: Throttle<Call>;
+  readonly #link: ServiceLink;
+  readonly #links: ServiceLink["frames"];
   readonly #calls: PendingCalls;
   /** By thread, the calls that it has answered in its open turn. */
   readonly #answered: Call[][];
   #untraced = TRACED_CALLS;
-  #isFlushDue = false;
   #closed: { readonly reason: string; readonly cause: unknown } | undefined;
 
-  constructor(options: ApplicationEndOptions, workers: Workers, backlogs: Backlogs) {
-    this.workers = workers;
+  constructor(options: ApplicationEndOptions, link: ServiceLink) {
     this.#options = options;
-    this.#threads = workers.ports.length - 1;
+    this.#link = link;
+    this.#links = link.frames;
+    this.#threads = link.threads;
     this.#answered = Array.from({ length: this.#threads }, () => []);
-    const deliver = (entries: readonly Entry[], thread: number): void => this.#receive(entries, 0, thread);
-    const sweeps = options.description.ordersEvents ? new SweepOrder(this.#threads, deliver) : undefined;
-    const receive = sweeps?.push.bind(sweeps) ?? deliver;
-    const turns = new WholeTurns<Entry>(backlogs, (entries, thread) => {
-      workers.receiveReports(thread);
-      if (workers.checkCode()) receive(entries, thread);
-    });
-    this.#links = new FrameLinks({
-      ports: workers.ports,
-      backlogs,
-      createWriter: (post) => new EntryWriter(post),
-      onFrame(frame, attachments, thread, endsTurn) {
-        const entries = readEntries(frame, attachments);
-        const charge = chargeOf(frame, entries.length, attachments);
-        turns.push(thread, entries, charge, endsTurn || !options.description.callsBack);
-      },
-    });
-    this.#throttle = new Throttle(this.#links, backlogs, workers.checkCode);
-    this.shutdown = new Shutdown(workers, this.#throttle, options.log);
-    this.#calls = new PendingCalls({
-      onBusy: (isBusy) => this.shutdown.onBusy(isBusy),
-      withdraw: (call) => void this.#throttle.withdraw(call),
-    });
+    this.#calls = new PendingCalls(link);
   }
 
   callOf(method: DescribedMethod): ServiceCall {
@@ -84,8 +64,8 @@ export class ApplicationEnd {
         if (description.callsBack) call.context = new CallerContext();
         if (isTimed) call.time = process.uptime();
         this.#calls.add(call);
-        this.#throttle.send(call, this.#append);
-        this.#flushLater();
+        this.#link.send(call, this.#append);
+        this.#link.requestFlush();
       });
     return send;
   }
@@ -93,7 +73,6 @@ export class ApplicationEnd {
   /** Rejects the pending calls, and all later ones. */
   close(reason: string, cause?: unknown): void {
     this.#closed ??= { reason, cause };
-    this.#throttle.stop();
     this.#calls.close(reason, cause);
   }
 
@@ -113,23 +92,8 @@ export class ApplicationEnd {
     }
   };
 
-  #flushLater(): void {
-    if (this.#isFlushDue) return;
-    // One flush serves all callers, so it must not keep the context of the first.
-    inEmptyContext(this.#scheduleFlush);
-    // The stack of the application may have overflowed in that call.
-    this.#isFlushDue = true;
-  }
-
-  readonly #scheduleFlush = (): void => nextTurn(this.#flush);
-
-  readonly #flush = (): void => {
-    this.#isFlushDue = false;
-    this.#throttle.flush();
-  };
-
   /** A caller that subscribes after `await game.join(room)` must get the next event, so its continuation runs first. */
-  #receive(entries: readonly Entry[], first: number, thread: number): void {
+  receive(entries: readonly Entry[], thread: number, first = 0): void {
     let hasSettled = false;
     for (let next = first; next < entries.length; next++) {
       const entry = entries[next] as Entry;
@@ -148,7 +112,7 @@ export class ApplicationEnd {
   }
 
   #receiveLater(entries: readonly Entry[], next: number, thread: number): void {
-    afterMicrotasks(() => this.#receive(entries, next, thread));
+    afterMicrotasks(() => this.receive(entries, thread, next));
   }
 
   /** A call that spans keys ends with the last reply, because the events of each thread precede its reply. */
@@ -190,6 +154,6 @@ export class ApplicationEnd {
     const encoded = encodeOutcome(this.#options.description.answer, outcome);
     this.#links.writerTo(thread).append(ANSWER, 0, NO_CALL, encoded, request);
     this.#links.count(encoded.end - encoded.start + encoded.block.attachedBytes);
-    this.#flushLater();
+    this.#link.requestFlush();
   }
 }

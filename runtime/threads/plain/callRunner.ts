@@ -17,9 +17,11 @@ import type { WorkerEnd } from "./workerEnd.ts";
 export interface CallRunnerOptions {
   readonly methods: readonly DescribedMethod[];
   readonly instance: PlainInstance;
-  readonly native: NativeWork;
+  readonly native: Pick<NativeWork, "run" | "hasMicrotasks">;
   readonly end: WorkerEnd;
   readonly callsBack: boolean;
+  /** True on the thread of a test, which may replace a built-in. */
+  readonly isOnThisThread?: true;
   /** Watches this thread's copies of the classes. */
   readonly watch: ChangeWatch | undefined;
   readonly noteMethod: (method: string | undefined) => void;
@@ -71,7 +73,7 @@ export class CallRunner implements EntryHandler {
   }
 
   #call(entry: Entry): void {
-    const { methods, instance, native, end, callsBack, noteMethod } = this.#options;
+    const { methods, instance, native, end, callsBack, noteMethod, isOnThisThread } = this.#options;
     const { call } = entry;
     const method = methods[entry.index] as DescribedMethod;
     if (this.isExpired(entry)) return end.skip(call);
@@ -88,7 +90,7 @@ export class CallRunner implements EntryHandler {
     noteMethod(undefined);
     const promise = "value" in outcome ? asPromise(outcome.value) : undefined;
     if (promise !== undefined) native.hasMicrotasks = true;
-    if (restoreBuiltIns()) end.reply(method, call, task, { error: new TypeError(CHANGED_BUILT_IN) });
+    if (!isOnThisThread && restoreBuiltIns()) end.reply(method, call, task, { error: new TypeError(CHANGED_BUILT_IN) });
     else if (promise === undefined) end.reply(method, call, task, outcome);
     else this.#follow(promise, method, call, task);
   }

@@ -16,6 +16,7 @@ import { argumentListOf } from "../../system/argumentLists.ts";
 import { LONGEST_TIMEOUT } from "../../system/lifetime.ts";
 import { OutcomeUnknown } from "../../system/replies.ts";
 import { partitionOf } from "../../wire/routing/partitionOf.ts";
+import { currentMethod } from "../currentMethod.ts";
 import type { DescribedMethod, PlainDescription } from "./describePlain.ts";
 import type { Entry } from "./entries.ts";
 import { listKeys, ownerText, segmentOf } from "./keyOwners.ts";
@@ -29,6 +30,8 @@ export interface InstanceOptions {
   readonly configuration: readonly unknown[];
   readonly partition: number;
   readonly partitions: number;
+  /** True on the thread of a test, which may replace a method. */
+  readonly isOnThisThread?: true;
   readonly callbacks: Callbacks;
   readonly sendPart: (part: CallPart) => void;
   readonly markRound: SweepCall["mark"];
@@ -111,7 +114,7 @@ export class PlainInstance implements KeyRules {
 
   #methodOf({ name, names, parameters, codec, route, spansKeys }: DescribedMethod): (entry: Entry) => unknown {
     const { object } = this;
-    const own = Reflect.get(object, name) as Method;
+    const own = this.#options.isOnThisThread ? currentMethod(object, name) : (Reflect.get(object, name) as Method);
     const method: Method = parameters.at(-1)?.isRest
       ? (...values) => own.call(object, ...spreadRest(parameters, values))
       : own;

@@ -7,6 +7,8 @@
  * application. A stop waits for the timer, and an exception in it is logged.
  */
 import { AsyncLocalStorage, AsyncResource, createHook } from "node:async_hooks";
+import { performance } from "node:perf_hooks";
+import { clearTimeout } from "node:timers";
 import { DRAIN_MILLISECONDS } from "../../system/lifetime.ts";
 import { NO_CALL } from "./entries.ts";
 
@@ -25,7 +27,6 @@ type Timeout = NodeJS.Timeout & { readonly _idleTimeout: number; readonly _repea
 export class NativeWork {
   /** Set when a task has left microtasks, which must run before the next call, as after a direct one. */
   hasMicrotasks = false;
-  readonly #report: (error: unknown) => void;
   readonly #tasks = new AsyncLocalStorage<Task>();
   readonly #outside = new AsyncResource("RivenThread");
   /** The context of all tasks that cannot call the application, which saves creating one for each. */
@@ -36,16 +37,25 @@ export class NativeWork {
   /** The timers of tasks, by async id. An interval is never due. */
   readonly #timeouts = new Map<number, { readonly timer: Timeout; readonly due: number }>();
 
-  /** @param report Gets the errors that no code has caught. */
-  constructor(report: (error: unknown) => void) {
-    this.#report = report;
-    createHook({
-      trackPromises: false,
-      init: (id, type, _, resource) => this.#noteResource(id, type, resource),
-      destroy: (id) => this.#timeouts.delete(id),
-    }).enable();
-    process.on("unhandledRejection", (error) => this.#reportUncaught(error));
-    process.on("uncaughtException", (error) => this.#reportUncaught(error));
+  readonly #hook = createHook({
+    trackPromises: false,
+    init: (id, type, _, resource) => this.#noteResource(id, type, resource),
+    destroy: (id) => this.#timeouts.delete(id),
+  }).enable();
+
+  /** Gives `report` the errors that no code has caught. One outside all tasks is Riven's own, or that of a module, and ends the thread. */
+  catchUncaught(report: (error: unknown) => void): void {
+    const onError = (error: unknown): void => {
+      if (this.task === undefined) throw error;
+      report(error);
+    };
+    process.on("unhandledRejection", onError).on("uncaughtException", onError);
+  }
+
+  /** Cancels the timers, on a thread that goes on. An idle timeout may be that of a package, such as a pool of connections. */
+  close(): void {
+    this.#hook.disable();
+    for (const { timer, due } of this.#timeouts.values()) if (timer.hasRef() || due === Infinity) clearTimeout(timer);
   }
 
   /** That of the running code. */
@@ -61,6 +71,15 @@ export class NativeWork {
       this.#tasks.enterWith(task);
       return work(argument);
     });
+  }
+
+  /** Like {@link run}, but keeps the async context of the caller. */
+  runInCaller<Argument, Result>(
+    task: Task | undefined,
+    work: (argument: Argument) => Result,
+    argument: Argument,
+  ): Result {
+    return this.#tasks.run(task ?? { call: NO_CALL, holders: 0, isKept: false }, work, argument);
   }
 
   get waitsForFile(): boolean {
@@ -94,12 +113,6 @@ export class NativeWork {
         due: timer._repeat === null ? performance.now() + timer._idleTimeout : Infinity,
       });
     if (type === "TickObject" || type === "Microtask") this.hasMicrotasks = true;
-  }
-
-  /** An error outside all tasks is Riven's own, or that of a module, and ends the thread. */
-  #reportUncaught(error: unknown): void {
-    if (this.#tasks.getStore() === undefined) throw error;
-    this.#report(error);
   }
 }
 

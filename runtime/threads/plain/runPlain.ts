@@ -90,7 +90,8 @@ function assemble(
     },
   });
   const queue: EntryQueue = new EntryQueue({ thread, backlogs, links });
-  const native = new NativeWork(report);
+  const native = new NativeWork();
+  native.catchUncaught(report);
   const end = new WorkerEnd({ description, links, main: partitions, native, wake: queue.wake });
   const link = { schema, packing, instance: thread, instances: partitions, send: end.send, report };
   const callbacks = new Callbacks({ ...link, isBusy: () => false });

@@ -32,7 +32,7 @@ import type { RoundPosition } from "./sweepRuns.ts";
 
 export interface WorkerEndOptions {
   readonly description: PlainDescription;
-  readonly links: FrameLinks<EntryWriter>;
+  readonly links: Pick<FrameLinks<EntryWriter>, "writerTo" | "count" | "flush" | "waitForApplication" | "close">;
   /** The number of the main thread. */
   readonly main: number;
   readonly native: NativeWork;

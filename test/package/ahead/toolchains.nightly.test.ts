@@ -27,6 +27,9 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 const COMPILED = ["compiled", "patched"];
 const ALL = ["sources", ...COMPILED];
 
+/** A runner would otherwise compute the pure calls in place. */
+const REAL_THREADS = { variables: { RIVEN_THREADS: "real" } };
+
 type Format = Pick<Variant, "type" | "decorators">;
 
 /** Runs the second step if the first has passed, and joins their outputs. */
@@ -75,7 +78,7 @@ function underJest(compiler: "esbuild" | "ts-jest", format: Format): Toolchain {
     ...{ name: `Jest with ${compiler}`, ...format, packages: ALL, files: { "jest.config.json": config } },
     // ts-jest checks types only without `isolatedModules`, which it needs for `nodenext`.
     options: useESM ? { isolatedModules: true } : { module: "commonjs", moduleResolution: "bundler" },
-    run: (app) => run(app, [...flags, tool("jest/bin/jest.js"), "-i"]),
+    run: (app) => run(app, [...flags, tool("jest/bin/jest.js"), "-i"], REAL_THREADS),
   };
 }
 
@@ -90,7 +93,7 @@ function underVitest(format: Format): Toolchain {
     ...format,
     packages: ALL,
     files,
-    run: (app) => run(app, [tool("vitest/vitest.mjs"), "run"]),
+    run: (app) => run(app, [tool("vitest/vitest.mjs"), "run"], REAL_THREADS),
   };
 }
 

@@ -79,7 +79,7 @@ describe("after the import of a service", () => {
   });
 
   it("refuses a new time zone", async () => {
-    process.env = { ...env, TZ: "Asia/Kathmandu" };
+    process.env = { ...env, RIVEN_THREADS: "real", TZ: "Asia/Kathmandu" };
     await expect(service(Rates, { threads: 1, log })).rejects.toThrow(/changed the time zone .* for RATE of/);
   });
 

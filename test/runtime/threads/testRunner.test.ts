@@ -4,9 +4,9 @@ import { asksForRealThreads, isLoadedByRunner, staysOnThisThread } from "../../.
 afterEach(() => void (process.env["RIVEN_THREADS"] = "real"));
 
 it("notices Jest, and leaves its thread only on request", () => {
-  expect([isLoadedByRunner(), staysOnThisThread()]).toEqual([true, false]);
+  expect([isLoadedByRunner(Map), staysOnThisThread(Map)]).toEqual([true, false]);
   process.env["RIVEN_THREADS"] = "";
-  expect(staysOnThisThread()).toBe(true);
+  expect(staysOnThisThread(Map)).toBe(true);
 });
 
 it("refuses another value of RIVEN_THREADS", () => {

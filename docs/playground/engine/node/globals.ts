@@ -10,6 +10,7 @@ const process = withStubs("process", {
   browser: true,
   versions: {},
   argv: [],
+  execArgv: [],
   env: {},
   features: {},
   pid: 1,

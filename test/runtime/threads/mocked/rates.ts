@@ -1,0 +1,3 @@
+export function rateOf(item: string): number {
+  return item.length;
+}

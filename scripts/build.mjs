@@ -5,8 +5,7 @@ import { root, run, TSC } from "./lib/commands.mjs";
 const dist = resolve(process.argv[2] ?? join(root, "dist"));
 
 /** Leaves the argument of `import()` as it is written. */
-const UNREWRITTEN =
-  "--ignoreConfig --noCheck --module nodenext --target es2022 --sourceMap --inlineSources --rootDir .";
+const UNREWRITTEN = "--ignoreConfig --noCheck --module nodenext --target es2022 --rootDir .";
 
 process.exitCode = run([
   [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
@@ -16,4 +15,5 @@ process.exitCode = run([
   ["plugin/bundle/build.mjs", dist],
   ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],
   ["plugin/editor/bundle.mjs", dist],
+  ["scripts/trimBuild.mjs", dist],
 ]);

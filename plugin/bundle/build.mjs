@@ -21,15 +21,22 @@ const THREAD = "plugin/editor/engine/thread";
 /** An entry file is evaluated when it is first requested. */
 const loaders = [...ENTRY_FILES, THREAD].map((entry) => `"${entry}": () => require("./${entry}.ts")`);
 
-/** The bundle leaves out the nine megabytes of TypeScript that ts-morph ships. `loadBundle` supplies them. */
-const withoutTypeScript = {
-  name: "without-typescript",
-  setup({ onResolve }) {
-    onResolve({ filter: /^\.\/typescript$/ }, ({ importer }) =>
-      /@ts-morph[\\/]common/.test(importer)
-        ? { path: "@ts-morph/common/dist/typescript.js", external: true }
-        : undefined,
-    );
+/** These are no dependencies of the package, which holds them in a file of their own, minified to a third. */
+const TS_MORPH = ["ts-morph", "@ts-morph/common"];
+const require = createRequire(import.meta.url);
+
+/** Half of TypeScript's library files are documentation, which the compiler does not read. */
+const withoutLibraryComments = {
+  name: "without-library-comments",
+  setup({ onLoad }) {
+    onLoad({ filter: /ts-morph-common\.js$/ }, ({ path }) => {
+      const files = require("@ts-morph/common")
+        .getLibFiles()
+        .map(({ fileName, text }) => ({ fileName, text: text.replaceAll(/^ *\/\*\*[^]*?\*\/\n?/gm, "") }));
+      const around = readFileSync(path, "utf8").split(/^const libFiles = \[[^]*?^ {4}\}\];/m);
+      if (around.length !== 2) throw new Error(`${path} no longer declares libFiles as expected.`);
+      return { contents: around.join(`const libFiles = ${JSON.stringify(files)};`) };
+    });
   },
 };
 
@@ -38,10 +45,11 @@ const withBoundTsMorph = {
   name: "with-bound-ts-morph",
   setup({ onResolve, onLoad }) {
     const namespace = "bound";
-    onResolve({ filter: /^ts-morph$/, namespace: "file" }, ({ path }) => ({ path, namespace }));
-    onLoad({ filter: /^ts-morph$/, namespace }, ({ path }) => {
-      const names = Object.keys(createRequire(import.meta.url)(path));
-      return { contents: `export const { ${names.join(", ")} } = require("${path}");`, resolveDir: root };
+    onResolve({ filter: /ts-morph/ }, ({ path }) => (TS_MORPH.includes(path) ? { path, namespace } : undefined));
+    onResolve({ filter: /./, namespace }, ({ path }) => ({ path, external: true }));
+    onLoad({ filter: /./, namespace }, ({ path }) => {
+      const names = Object.keys(require(path));
+      return { contents: `export const { ${names.join(", ")} } = require("./tsMorph.cjs")["${path}"];` };
     });
   },
 };
@@ -62,11 +70,24 @@ const common = { absWorkingDir: root, bundle: true, platform: "node", target: "n
 
 await build({
   ...common,
+  stdin: { contents: TS_MORPH.map((name) => `exports["${name}"] = require("${name}");`).join(""), resolveDir: root },
+  outfile: join(dist, "plugin/bundle/tsMorph.cjs"),
+  format: "cjs",
+  minify: true,
+  lineLimit: 500, // Node prints the line of an uncaught error
+  external: ["source-map-support"],
+  plugins: [withoutLibraryComments],
+});
+
+await build({
+  ...common,
   stdin: { contents: `module.exports = { ${loaders.join(", ")} };`, resolveDir: root },
   outfile: join(dist, "plugin/bundle/compiler.cjs"),
   format: "cjs",
   banner: { js: '"use strict";' },
-  plugins: [withoutTypeScript, withBoundTsMorph, withOwnLocation],
+  minifyWhitespace: true, // the names stay, for the stack traces of bug reports
+  lineLimit: 200,
+  plugins: [withBoundTsMorph, withOwnLocation],
 });
 
 for (const entry of ENTRY_FILES) {

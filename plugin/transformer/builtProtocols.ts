@@ -3,9 +3,9 @@ import { isCurrent, MANIFEST_FILE, readManifest, type Manifest } from "../../dec
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { type Diagnostic, isError } from "../diagnostics/index.ts";
 import { Engine } from "../editor/index.ts";
+import type { CompileResult } from "../index.ts";
 import {
   changesBetween,
-  type CompileResult,
   type InputFiles,
   isOfLanguage,
   OUTPUT_FOLDER,

@@ -56,10 +56,8 @@ test.each(Object.entries(packageJson.peerDependencies))(
   },
 );
 
-test("pins every version, except those of the peers that unpinned packages share", () => {
-  const versions = Object.entries({ ...packageJson.dependencies, ...packageJson.devDependencies, ...tools })
-    .filter(([name]) => name !== "@peculiar/asn1-schema" && name !== "asn1js")
-    .map(([, version]) => version);
+test("pins every version", () => {
+  const versions = Object.values({ ...packageJson.dependencies, ...packageJson.devDependencies, ...tools });
   expect(versions.filter((version) => !/^(npm:[a-z]+@)?\d+\.\d+\.\d+$/.test(version))).toEqual([]);
 });
 

@@ -5,18 +5,22 @@
 import { execFileSync } from "node:child_process";
 import {
   cpSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   realpathSync,
   rmSync,
+  statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { build } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { describeNightly, itNightly, nightlyOnly } from "../support/tier.ts";
@@ -130,6 +134,45 @@ test("names no path of the machine that has built it", () => {
   const dependencies = pathToFileURL(join(root, "node_modules")).pathname;
   expect(files.filter((file) => readFileSync(file, "utf8").includes(dependencies))).toEqual([]);
   expect(files).toContainEqual(expect.stringContaining("plainWorker.js"));
+});
+
+test("imports only the packages that it depends on", async () => {
+  const entryPoints = globSync(join(project, "node_modules/riven/dist/**/*.js"));
+  const options = { bundle: true, platform: "node", format: "esm", logLevel: "silent" } as const;
+  const { metafile } = await build({
+    ...options,
+    entryPoints,
+    external: ["*"],
+    entryNames: "[hash]",
+    outdir: scratch,
+    write: false,
+    metafile: true,
+  });
+  const imported = Object.values(metafile.inputs)
+    .flatMap(({ imports }) => imports.map(({ path }) => path))
+    .filter((path) => !isBuiltin(path))
+    .flatMap((path) => /^(?:@[^/]+\/)?\w[^/]*/.exec(path)?.[0] ?? []);
+  expect(new Set(imported.filter((name) => !(name in packageJson.dependencies)))).toEqual(
+    new Set(["@hpcc-js/wasm-graphviz"]),
+  );
+});
+
+test("takes at most 40 MB with its dependencies", () => {
+  const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as {
+    readonly packages: { readonly [path: string]: { dependencies?: object; optionalDependencies?: object } };
+  };
+  const paths = new Set(Object.keys(packageJson.dependencies).map((name) => `node_modules/${name}`));
+  for (const path of paths) {
+    for (const name of Object.keys({ ...packages[path]?.dependencies, ...packages[path]?.optionalDependencies }))
+      paths.add(`${path}/node_modules/${name}` in packages ? `${path}/node_modules/${name}` : `node_modules/${name}`);
+  }
+  const folders = [join(project, "node_modules/riven"), ...[...paths].map((path) => join(root, path))];
+  // The install script of esbuild links its binary to a second place, and a run of the compiler leaves a cache.
+  const files = globSync(folders.map((folder) => `${folder}/**`)).filter(
+    (file) => !/node_modules.esbuild.bin|\.v8cache$/.test(file),
+  );
+  const sizes = files.map((file) => statSync(file)).map((stats) => (stats.isFile() ? stats.size : 0));
+  expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(40_000_000);
 });
 
 test("ships every file that its documentation links to", () => {

@@ -1,7 +1,8 @@
 /** Compares the manifest that the compiler writes with a project that changes. */
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { readManifest } from "../../../decorators/manifest.ts";
+import { basename, join, relative, resolve } from "node:path";
+import { digestOfCompiled, readManifest } from "../../../decorators/manifest.ts";
+import { Role } from "../../../decorators/index.ts";
 import type { BuiltSources } from "../../../decorators/schema.ts";
 import { VERSION } from "../../../decorators/version.ts";
 import { compile, writeEmitted } from "../../../plugin/internal.ts";
@@ -82,4 +83,16 @@ it("runs without the sources only if a compiler has checked them", () => {
   rmSync(join(root, "src"), { recursive: true });
   expect(check).toThrow("its source src/protocol.ts was not found");
   expect(() => check({ mayBeAbsent: true })).not.toThrow();
+});
+
+it("compares the compiled modules where the sources are absent", () => {
+  @Role()
+  class Shop {}
+  const [own, helper] = [basename(__filename), relative(__dirname, join(root, "dist/price.js"))];
+  const compiled = { [own]: digestOfCompiled(readFileSync(__filename, "utf8")), [helper]: digestOfCompiled("f(10);") };
+  const start = (): void => requireCurrent({ ...sources, module: "absent.ts", compiled }, Shop, "ask");
+  writeFiles(root, { "dist/price.js": "f( 10 ); // cents" });
+  expect(start).not.toThrow();
+  writeFiles(root, { "dist/price.js": "f(12);" });
+  expect(start).toThrow("price.js is not what tsc makes of the source");
 });

@@ -1,0 +1,57 @@
+/** Runs services under Node and tsx, where their workers import the application's own modules. */
+import { spawnSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+import { resolve } from "node:path";
+import { temporaryDirectory } from "../../../runtime/index.ts";
+import { writeFiles } from "../../support/writeFiles.ts";
+
+mkdirSync("test/.tmp", { recursive: true });
+const directory = temporaryDirectory("imported-", resolve("test/.tmp"));
+
+const shop = (options: string): string => `import { Ask, Service } from "riven";
+  import { RATE } from "../rates.ts";
+  const FEES = { flat: 1 };
+  @Service(${options}) export class Shop {
+    readonly #totals = new Map<string, number>();
+    @Ask() buy(user: string): number {
+      const total = (this.#totals.get(user) ?? 0) + RATE + FEES.flat;
+      this.#totals.set(user, total);
+      return total;
+    }
+  }`;
+
+beforeAll(() =>
+  writeFiles(directory.path, {
+    "package.json": { name: "shop", type: "module" },
+    "tsconfig.json": { extends: "../../../tsconfig.json", include: ["."], exclude: [] },
+    "rates.ts": "export const RATE: number = 100;",
+    "other.mjs": "export const RATE = 130;",
+    "alias.mjs": `import { registerHooks } from "node:module";
+      const other = new URL("other.mjs", import.meta.url).href;
+      registerHooks({ resolve: (name, context, next) => next(name.endsWith("rates.ts") ? other : name, context) });`,
+    "plain/shop.ts": shop(""),
+    "hosted/shop.ts": shop("{ hosted: true }"),
+    "main.mjs": `const { service } = await import("riven/runtime");
+      const { Shop } = await import(\`./\${process.argv[2]}/shop.ts\`);
+      for (const shop of [new Shop(), await service(Shop, { threads: 2, log() {} })])
+        console.log(await shop.buy("ada"), await shop.buy("bob"), await shop.buy("ada"));`,
+    "registers.mjs": 'import { register } from "tsx/esm/api"; register(); await import("./main.mjs");',
+  }),
+);
+afterAll(() => directory.release());
+
+function run(...command: readonly string[]): string {
+  const env = { ...process.env, NODE_OPTIONS: "" };
+  const { stdout, stderr } = spawnSync(process.execPath, command, { cwd: directory.path, encoding: "utf8", env });
+  return stdout + stderr;
+}
+
+it.each(["plain", "hosted"])(
+  "gives a %s service the application's loaders",
+  (kind) => expect(run("--import=tsx", "--import=./alias.mjs", "main.mjs", kind)).toBe("131 131 262\n".repeat(2)),
+  120_000,
+);
+
+it("links a program where the application registers tsx in its code", () => {
+  expect(run("registers.mjs", "plain")).toBe("101 101 202\n".repeat(2));
+}, 120_000);

@@ -32,8 +32,6 @@ const entries = {
     "runtime/threads/plain/runPlain.ts",
     "runtime/threads/runWorker.ts",
     "runtime/threads/workerParts.ts",
-    "runtime/entry/ahead.ts",
-    "runtime/entry/eager.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
     "runtime/wire/reservedHandlers.ts",
   ],

@@ -11,7 +11,7 @@ process.exitCode = run([
   [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
   [TSC, ...UNREWRITTEN.split(" "), "--outDir", dist, "runtime/threads/importUrl.ts"],
   ["scripts/buildCommonJs.mjs", dist],
-  ["scripts/buildWorkers.ts", dist],
+  ["scripts/linkRuntime.ts", dist],
   ["plugin/bundle/build.mjs", dist],
   ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],
   ["plugin/editor/bundle.mjs", dist],

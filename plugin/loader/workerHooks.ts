@@ -3,14 +3,23 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type * as esbuild from "esbuild";
 import { bindModule, isProjectModule, withInlineMap } from "./bindModule.ts";
+import { exposeVariables } from "./exposeVariables.ts";
 import { installHooks } from "./installHooks.ts";
 import type { RewrittenModule } from "./rewriteInPlace.ts";
+
+export { recordVariables } from "./exposeVariables.ts";
 
 /** The modules in which the predictors of a service are active, by the paths that Node loads. */
 export type Predictors = { readonly [path: string]: RewrittenModule["javascript"] };
 
-/** @param predictorsFile Has the {@link Predictors}, as JSON. */
-export function installWorkerHooks(binding: "host" | "records" | "none", predictorsFile: string | undefined): void {
+/**
+ * @param binding A list has the names of the variables that the modules must make known.
+ * @param predictorsFile Has the {@link Predictors}, as JSON.
+ */
+export function installWorkerHooks(
+  binding: "host" | "records" | readonly string[],
+  predictorsFile: string | undefined,
+): void {
   const predictors = (
     predictorsFile === undefined ? {} : JSON.parse(readFileSync(predictorsFile, "utf8"))
   ) as Predictors;
@@ -19,7 +28,7 @@ export function installWorkerHooks(binding: "host" | "records" | "none", predict
     // tsx appends a query to the name of a CommonJS module that an ES module imports.
     const forms = predictors[file.replace(/(?:\?|%3F)tsx-.*$/, "")];
     const rewritten = forms?.[format.startsWith("module") ? "module" : "commonjs"];
-    if (binding === "none") return rewritten;
+    if (typeof binding !== "string") return exposeVariables({ text: rewritten ?? text, format }, binding) ?? rewritten;
     const hasTypes = rewritten === undefined && format.endsWith("typescript");
     const compiler = hasTypes && { buildSync: (createRequire(import.meta.url)("esbuild") as typeof esbuild).buildSync };
     const bound = bindModule(rewritten ?? text, file, { ...compiler, onlyRecords: binding === "records" });

@@ -6,8 +6,8 @@
  * The arguments are compared, because code that is not strict ignores a frozen object in silence.
  */
 import { isDate, isMap, isSet } from "node:util/types";
-import { crc32 } from "node:zlib";
 import type { Log } from "../wire/log.ts";
+import { checksumOfBytes } from "./checksumOfBytes.ts";
 
 /**
  * @param subject For example `insert of the port rows`.
@@ -71,7 +71,7 @@ function partsOf(object: object): readonly unknown[] {
   if (Array.isArray(object)) return object;
   // A buffer that has been transferred is empty.
   if (ArrayBuffer.isView(object))
-    return [object.byteLength && crc32(new Uint8Array(object.buffer, object.byteOffset, object.byteLength))];
+    return [object.byteLength && checksumOfBytes(new Uint8Array(object.buffer, object.byteOffset, object.byteLength))];
   if (isDate(object)) return [object.getTime()];
   if (isMap(object) || isSet(object)) return [...object.keys(), ...object.values()];
   return (Object.values(object) as unknown[]).concat(Object.keys(object));

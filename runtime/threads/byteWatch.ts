@@ -1,5 +1,5 @@
 /** Finds the changes of typed arrays by their checksums, because the language cannot freeze one, and those of long arrays of doubles. */
-import { crc32 } from "node:zlib";
+import { checksumOfBytes } from "../system/checksumOfBytes.ts";
 
 interface Watched {
   /** Another view of the same bytes, so that the application's can be collected. An array is kept until its first search. */
@@ -31,7 +31,7 @@ export class ByteWatch {
     const bytes = ArrayBuffer.isView(value)
       ? new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
       : new Uint8Array(value);
-    const watched = { content: bytes, size: bytes.length, checksum: crc32(bytes), origin };
+    const watched = { content: bytes, size: bytes.length, checksum: checksumOfBytes(bytes), origin };
     this.#new.add(watched);
     this.#collected.register(value, watched);
   }
@@ -78,7 +78,7 @@ export class ByteWatch {
   #compare({ content, checksum, origin }: Watched): void {
     const held = content instanceof WeakRef ? content.deref() : content;
     if (held === undefined || (held instanceof Uint8Array && held.length === 0)) return;
-    if ((held instanceof Uint8Array ? crc32(held) : checksumOf(held)) !== checksum) this.#changed ??= origin;
+    if ((held instanceof Uint8Array ? checksumOfBytes(held) : checksumOf(held)) !== checksum) this.#changed ??= origin;
   }
 }
 

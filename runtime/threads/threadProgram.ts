@@ -19,8 +19,8 @@ export interface ApplicationModules {
   readonly isCommonJs: boolean;
   /** The name of a plain service. */
   readonly plain: string | undefined;
-  /** With `records`, a module only makes its constants and its `#` fields known. */
-  readonly binding: "host" | "records" | "none";
+  /** With `records`, a module only makes its variables and its `#` fields known, and with a list only those variables. */
+  readonly binding: "host" | "records" | readonly string[];
   /** The path of a file with the modules in which predictors are active, if there are any. */
   readonly predictors: string | undefined;
 }

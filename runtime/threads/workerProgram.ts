@@ -140,18 +140,22 @@ async function listModules(
     generated: content === "roles" ? undefined : built,
     isCommonJs: isCommonJs(first),
     plain: plain && name,
-    binding: plain === undefined ? "host" : hidesValues(plain) ? "records" : "none",
+    binding: plain === undefined ? "host" : bindingOf(plain, first),
     predictors,
   };
 }
 
-/** Tests whether a thread must reach a variable that is not exported, or a `#` field. Only then does it load a parser. */
-function hidesValues({ constants: variables, sinks, keyed, methods, drawnKeys }: PlainService): boolean {
+/** Lists the variables that a thread must reach although they are not exported, unless that needs a parser. */
+function bindingOf(service: PlainService, role: RoleClass): ApplicationModules["binding"] {
+  const { keyed, methods, drawnKeys, sinks } = service;
   const routes = Object.values(methods).map(({ route }) => route);
-  const paths: readonly string[] = [...keyed, ...nodesOfKind([routes, drawnKeys], "field").flat().map(String)];
-  return (
-    [...variables, ...sinks].some(({ beside }) => beside !== undefined) || paths.some((path) => path.includes("#"))
-  );
+  const fields = [...keyed, ...nodesOfKind([routes, drawnKeys], "field").flat().map(String)];
+  const hidden = [...service.constants, ...sinks].filter(({ beside }) => beside !== undefined);
+  const names = [...new Set(hidden.map(({ name }) => name.replace(/\..*/, "")))];
+  // tsx wraps a CommonJS module in a function, and renames a variable that has the name of a global.
+  const isWrapped = isCommonJs(role) && isTypeScript(pathOfRole(role));
+  const isOutOfReach = (name: string): boolean => isWrapped || name in globalThis;
+  return names.some(isOutOfReach) || fields.some((field) => field.includes("#")) ? "records" : names;
 }
 
 /** Returns undefined without a `node_modules` that may be written to. */

@@ -2,20 +2,12 @@
  * Imports the application's modules on a worker. The worker has the application's flags and loaders, so each import
  * leads to the same code as there.
  */
-import { createRequire, registerHooks } from "node:module";
+import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { workerData } from "node:worker_threads";
-import { ownModule } from "../../plugin/loader/ownModule.ts";
 import type { ApplicationModules } from "../../runtime/threads/index.ts";
 
 export const PROGRAM = (workerData as { readonly program: ApplicationModules }).program;
-
-/** The package holds a worker's code already linked, and the application's modules must share that copy of Riven. */
-const LINKED_ENTRIES: ReadonlyMap<string, string> = new Map([
-  ["riven", ownModule("tools/threads/entries/decorators")],
-  ["riven/runtime", ownModule("tools/threads/entries/runtime")],
-  ["riven/ahead", ownModule("tools/threads/entries/ahead")],
-]);
 
 export interface ImportedApplication {
   /** The modules that declare the roles. */
@@ -26,18 +18,13 @@ export interface ImportedApplication {
 
 export async function importApplication(): Promise<ImportedApplication> {
   const { modules: paths, generated, binding, predictors } = PROGRAM;
-  registerHooks({
-    resolve(specifier, context, next) {
-      const linked = LINKED_ENTRIES.get(specifier);
-      const isLinked = linked?.endsWith(".js") === true; // Riven's own repository has only sources
-      return isLinked ? { url: pathToFileURL(linked).href, shortCircuit: true } : next(specifier, context);
-    },
-  });
-  if (binding !== "none" || predictors !== undefined)
-    (await import("../../plugin/loader/workerHooks.ts")).installWorkerHooks(binding, predictors);
+  const needsHooks = binding.length > 0 || predictors !== undefined;
+  const hooks = needsHooks ? await import("../../plugin/loader/workerHooks.ts") : undefined;
+  hooks?.installWorkerHooks(binding, predictors);
   const modules: object[] = [];
   for (const path of paths) modules.push(await importLikeApplication(path));
   const loaded = generated === undefined ? undefined : await importLikeApplication(generated);
+  if (typeof binding !== "string") await hooks?.recordVariables();
   return { modules, built: (loaded as { readonly default?: unknown } | undefined)?.default };
 }
 

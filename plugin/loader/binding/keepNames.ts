@@ -26,21 +26,21 @@ export function keepClassName(path: Path, edits: Edits): void {
  * creating it, so a function that gets the right name from its context is no longer named again. If the bundler has
  * renamed its variable, as in `const resolve2 = __name(() => {}, "resolve")`, it gets such a context:
  * `({ resolve: () => {} }).resolve`. The helper is hoisted for cyclic imports.
- *
- * @param imported The name of the helper, for a chunk that imports it from another.
  */
-export function withCheapNames(code: string, imported?: string): string {
+export function withCheapNames(code: string): string {
   const helper = /^var (__name\d*) = \(target, value\) => __defProp.*;$/m.exec(code);
-  const helperName = helper?.[1] ?? imported;
-  if (helperName === undefined) return code;
+  if (helper === null) return code;
   const edits = new Edits(code);
   const overwrite = (start: number, end: number, text = ""): void =>
     edits.replace(start, end, text + code.slice(start + text.length, end).replaceAll(/./g, " "));
-  if (helper !== null)
-    edits.replace(helper.index, helper.index + helper[0].length, `function ${helperName}(target, value) ${SET_NAME}`);
+  edits.replace(
+    helper.index,
+    helper.index + helper[0].length,
+    `function ${String(helper[1])}(target, value) ${SET_NAME}`,
+  );
   for (const path of parseModule(code) ?? []) {
     const { node } = path;
-    if (node.type !== "CallExpression" || keyName(node.callee) !== helperName) continue;
+    if (node.type !== "CallExpression" || keyName(node.callee) !== helper[1]) continue;
     const [target, name] = node.arguments;
     const hasItsName = target?.type === "Identifier" && name !== undefined && target.name === keyName(name);
     // Such a statement follows a declaration, and would run in each call of the function around that.

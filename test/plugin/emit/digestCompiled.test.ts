@@ -8,12 +8,12 @@ import { openProject } from "../../../plugin/internal.ts";
 import { temporaryDirectory } from "../../../runtime/index.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
 
-const SHOP = `import { Kind, rate } from "./rates.js";
-  const mark = (..._: readonly unknown[]): void => undefined;
+const SHOP = `import { Ask, Service } from "riven";
+  import { Kind, rate } from "./rates.js";
   /** Sells tea. */
-  @mark export class Shop {
+  @Service() export class Shop {
     readonly #sold = new Map<string, number>();
-    @mark price(user: string | null, seen: Set<string>): number { return rate(Kind.Tea) + this.#sold.size; } // cents
+    @Ask() price(user: string | null, seen: Set<string>): number { return rate(Kind.Tea) + this.#sold.size; } // cents
   }`;
 
 it.each([
@@ -22,7 +22,8 @@ it.each([
 ])("predicts what tsc makes of a %s package with %j", (type, options) => {
   mkdirSync("test/.tmp", { recursive: true });
   const directory = temporaryDirectory("compiled-", resolve("test/.tmp"));
-  const compilerOptions = { module: "nodenext", types: [], rootDir: "src", outDir: "dist", sourceMap: true, ...options };
+  const output = { rootDir: "src", outDir: "dist", sourceMap: true, noCheck: true };
+  const compilerOptions = { module: "nodenext", types: [], ...output, ...options };
   writeFiles(directory.path, {
     "package.json": { type },
     "tsconfig.json": { compilerOptions },
@@ -30,7 +31,10 @@ it.each([
     "src/rates.ts": "export const enum Kind { Tea = 3 }\nexport const rate = (kind: Kind): number => kind * 10;",
   });
   execFileSync(process.execPath, [resolve("node_modules/typescript-7/bin/tsc"), "-p", directory.path]);
-  const emitted = ["rates.js", "shop.js"].map((name) => [name, readFileSync(join(directory.path, "dist", name), "utf8")]);
+  const emitted = ["rates.js", "shop.js"].map((name) => [
+    name,
+    readFileSync(join(directory.path, "dist", name), "utf8"),
+  ]);
   const opened = openProject(join(directory.path, "src"));
   if (opened.diagnostics !== undefined) throw new Error(JSON.stringify(opened.diagnostics));
   const { program } = opened.project;

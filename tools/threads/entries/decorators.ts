@@ -1,2 +1,0 @@
-/** What `riven` stands for on a worker. */
-export * from "../../../decorators/index.ts";

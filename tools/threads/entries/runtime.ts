@@ -1,2 +1,0 @@
-/** What `riven/runtime` stands for on a worker. */
-export * from "../../../runtime/entry/eager.ts";

@@ -19,14 +19,11 @@ const CHUNKS = {
 };
 
 /** Only a worker loads these, so each holds its own copy of what is in no chunk. */
-const WORKER_ENTRIES = [
-  "tools/threads/plainWorker.js",
-  "tools/threads/hostedWorker.js",
-  "plugin/loader/workerHooks.js",
-];
+const OF_WORKERS = ["tools/threads/plainWorker.js", "tools/threads/hostedWorker.js", "plugin/loader/workerHooks.js"];
 
-/** The files that are never joined. This one has comments for bundlers. */
+/** The files that no other takes in. The first has comments for bundlers. */
 const separate = new Set(["runtime/threads/importUrl.js"]);
+const joined = new Set<string>();
 
 const COMMON = {
   absWorkingDir: dist,
@@ -49,44 +46,47 @@ function withoutSeparate(outfile: string): Plugin {
     name: "without-separate",
     setup(builder) {
       builder.onResolve({ filter: /^\./ }, ({ path, kind, resolveDir }) => {
-        const file = relative(dist, join(resolveDir, path)).replaceAll("\\", "/");
-        const isLeft = kind === "dynamic-import" || separate.has(file);
+        const file = relative(dist, resolve(resolveDir, path)).replaceAll("\\", "/");
+        const isLeft = kind === "dynamic-import" || (kind !== "entry-point" && separate.has(file));
         return isLeft ? { path: specifierOf(file, outfile), external: true } : undefined;
       });
     },
   };
 }
 
-async function analyse(entryPoints: string[], isAlone = false): Promise<Metafile> {
-  const imports = isAlone ? { bundle: false } : { plugins: [withoutSeparate("")] };
-  return (await build({ ...COMMON, ...imports, entryPoints, outdir: "unused", metafile: true })).metafile;
+async function analyse(entryPoints: string[], options: BuildOptions): Promise<Metafile> {
+  return (await build({ ...COMMON, ...options, entryPoints, outdir: "unused", metafile: true })).metafile;
 }
 
-async function link(outfile: string, entry: string): Promise<void> {
-  const { outputFiles } = await build({
-    ...COMMON,
-    stdin: { contents: entry, resolveDir: dist },
-    keepNames: true, // a log names the classes of its instances
-    plugins: [withoutSeparate(outfile)],
+/** Lists the modules that are in no chunk yet, each after those that it imports. */
+async function listModules(entries: string[]): Promise<(readonly [string, Metafile["inputs"][string]])[]> {
+  const { inputs } = await analyse(entries, { plugins: [withoutSeparate("")] });
+  return Object.entries(inputs).filter(([file]) => !joined.has(file));
+}
+
+async function link(outfile: string, options: BuildOptions): Promise<string> {
+  const { outputFiles = [] } = await build({ ...COMMON, ...options, plugins: [withoutSeparate(outfile)] });
+  return outputFiles[0]?.text ?? "";
+}
+
+/** A log names the classes of its instances. With `keepNames`, no bundler could drop an unused class of a chunk. */
+function withClassNames(code: string): string {
+  const [, renamed] = /^var (\w+\d) = class/m.exec(code) ?? [];
+  if (renamed !== undefined) throw new Error(`Two classes of a chunk have one name, so one has become ${renamed}.`);
+  const inner = new Set(Array.from(code.matchAll(/^var (\w+) = class _\1\b/gm), ([, name]) => `_${String(name)}`));
+  return code.replaceAll(/\b_\w+/g, (word) => (inner.has(word) ? word.slice(1) : word));
+}
+
+async function joinModules(chunk: string, files: string[]): Promise<void> {
+  const outputs = Object.values((await analyse(files, { bundle: false })).outputs);
+  const modules = files.map((file, index) => {
+    const { exports = [] } = outputs.find(({ entryPoint }) => entryPoint === file) ?? {};
+    return { file, names: exports.map((name) => [name, `${name}$${String(index)}`]) };
   });
-  writeFileSync(join(dist, outfile), withCheapNames(outputFiles[0]?.text ?? ""));
-}
-
-const joined = new Set<string>();
-const listNew = async (entries: string[]): Promise<string[]> =>
-  Object.keys((await analyse(entries)).inputs).filter((module) => !joined.has(module));
-
-for (const [chunk, entries] of Object.entries(CHUNKS)) {
-  const { outputs } = await analyse(await listNew(entries), true);
-  const modules = Object.values(outputs).map(({ entryPoint = "", exports }, index) => ({
-    file: entryPoint,
-    names: exports.map((name) => [name, `${name}$${String(index)}`]),
-  }));
   const printExport = (names: readonly (readonly string[])[], from: string): string =>
     `export { ${names.map((pair) => pair.join(" as ")).join(", ")} } from "${from}";\n`;
-  // The entries come first, so that the modules run in their usual order.
-  const imports = entries.map((entry) => `import "./${entry}";\n`);
-  await link(chunk, [...imports, ...modules.map(({ file, names }) => printExport(names, `./${file}`))].join(""));
+  const contents = modules.map(({ file, names }) => printExport(names, `./${file}`)).join("");
+  writeFileSync(join(dist, chunk), withClassNames(await link(chunk, { stdin: { contents, resolveDir: dist } })));
   for (const { file, names } of modules) {
     const reversed = names.map((pair) => pair.toReversed());
     writeFileSync(join(dist, file), printExport(reversed, specifierOf(chunk, file)));
@@ -95,6 +95,22 @@ for (const [chunk, entries] of Object.entries(CHUNKS)) {
   separate.add(chunk);
 }
 
+/** A bundler would follow each lazy import of a chunk, so the modules that lead to one stay outside. */
+const lazy = new Set<string>();
+
+for (const [chunk, entries] of Object.entries(CHUNKS)) {
+  const modules = await listModules(entries);
+  for (const [file, { imports }] of modules)
+    if (imports.some(({ kind, path }) => kind === "dynamic-import" || lazy.has(path))) lazy.add(file);
+  await joinModules(
+    chunk,
+    modules.flatMap(([file]) => (lazy.has(file) ? [] : file)),
+  );
+}
+for (const file of lazy) separate.add(file);
+for (const file of lazy) writeFileSync(join(dist, file), await link(file, { entryPoints: [`./${file}`] }));
+
 // The modules of a service may import this entry too.
-for (const module of await listNew(["runtime/entry/ahead.js"])) separate.add(module);
-for (const entry of WORKER_ENTRIES) await link(entry, `export * from "./${entry}";`);
+for (const [file] of await listModules(["runtime/entry/ahead.js"])) separate.add(file);
+for (const file of OF_WORKERS)
+  writeFileSync(join(dist, file), withCheapNames(await link(file, { entryPoints: [`./${file}`], keepNames: true })));

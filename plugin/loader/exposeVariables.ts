@@ -25,8 +25,13 @@ export function exposeVariables({ text, format }: LoadedModule, names: readonly 
 
 /** Files the variables of each loaded module under its exports, where `findConstant` looks for them. */
 export async function recordVariables(): Promise<void> {
-  const unused = { defined: new WeakMap(), loaded: new WeakMap(), refusals: new WeakMap(), errors: new WeakMap() };
-  const { scopes } = (ambient.modules ??= { ...unused, scopes: new WeakMap() });
+  const { scopes } = (ambient.modules ??= {
+    defined: new WeakMap(),
+    loaded: new WeakMap(),
+    scopes: new WeakMap(),
+    refusals: new WeakMap(),
+    errors: new WeakMap(),
+  });
   for (const [module, readers] of exposed) {
     const exports = Object(typeof module === "string" ? await import(module) : module) as object;
     const scope: ModuleScope = new Map(Object.entries(readers).flatMap(([name, read]) => entryOf(name, read)));

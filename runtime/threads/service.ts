@@ -32,7 +32,7 @@ export async function startService<R extends object>(
   const threads = countThreads(options.threads);
   const isOnThisThread = staysOnThisThread(role);
   if (data === undefined && describeDurable(role).length > 0) throw needsDirectory(name);
-  const program = await prepareProgram([role], "service", log);
+  const program = await prepareProgram([role], "service", log, undefined, threads);
   try {
     const built = await loadBuiltServices(role, program.services);
     const plain = built.plain?.[name];

@@ -8,6 +8,7 @@ import { accessSync, constants, existsSync, mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { Worker } from "node:worker_threads";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { nodesOfKind } from "../../decorators/keyCode.ts";
 import { digestOfText, folderWith, isCurrent, readManifest } from "../../decorators/manifest.ts";
@@ -32,7 +33,9 @@ import {
   PROVED_MODULES,
   requireLoadable,
 } from "./builtServices.ts";
+import { environmentOfLoading } from "./environment.ts";
 import { ownFile, ownTool, runJob, type ProgramJob } from "./programJob.ts";
+import { earlyWorkers, startEarly } from "./startWorker.ts";
 import { isLoadedByRunner, staysOnThisThread } from "./testRunner.ts";
 import type { ApplicationModules, ThreadProgram } from "./threadProgram.ts";
 
@@ -51,10 +54,13 @@ interface Request extends Pick<ProgramJob, "modules" | "content"> {
   readonly first: RoleClass;
   readonly isLinked: boolean;
   readonly given: BuiltSources | undefined;
+  /** Is called before a job, with the folder of the previous one. */
+  readonly beforeJob: (folder: string) => void;
 }
 
 /**
  * @param given Identifies the rewrite that the caller has loaded.
+ * @param threads The number of workers that may begin to load during a job.
  * @throws Error with the compiler's diagnostics, or when the program is a bundle without Riven's plugin.
  */
 export async function prepareProgram(
@@ -62,24 +68,46 @@ export async function prepareProgram(
   content: ProgramJob["content"],
   log: Log,
   given?: BuiltSources,
+  threads = 0,
 ): Promise<WorkerProgram> {
   const [first] = roles as readonly [RoleClass];
   const embedded = attachedBuilds.get(first)?.program;
   if (embedded !== undefined) return unpack(embedded, first);
   const modules = [...new Set(roles.map(pathOfRole))];
-  const request = { first, modules, content, given, isLinked: needsLink(first) };
-  const directory = await prepareDirectory(request, log);
+  const isLinked = needsLink(first);
+  let early: Set<Worker> | undefined;
+  let directory: TemporaryDirectory | undefined;
+  const beforeJob = (folder: string): void => {
+    if (!isLinked && existsSync(join(folder, PROVED_MODULES.module))) early = loadEarly(first, threads);
+  };
+  const request = { first, modules, content, given, isLinked, beforeJob };
   const fileOf = (name: string): string | undefined =>
     directory !== undefined && existsSync(join(directory.path, name)) ? join(directory.path, name) : undefined;
-  const services = fileOf(PROVED_MODULES.module) && directory?.path;
-  const release = (): void => directory?.release();
+  const release = (): void => {
+    directory?.release();
+    for (const unused of early ?? []) void unused.terminate();
+  };
   try {
+    directory = await prepareDirectory(request, log);
+    const services = fileOf(PROVED_MODULES.module) && directory?.path;
     const module = fileOf(PROGRAM_FILE) ?? (await listModules(request, services, fileOf(PREDICTORS_FILE)));
+    if (early !== undefined && typeof module !== "string" && module.plain !== undefined)
+      earlyWorkers.set(module, early);
     return { module, services, release };
   } catch (error) {
     release();
     throw error;
   }
+}
+
+/** Starts the threads of a service that has run plain before. Predictors must be known before their module loads. */
+function loadEarly(role: RoleClass, threads: number): Set<Worker> | undefined {
+  if (staysOnThisThread(role) || describeRole(role)?.ahead !== undefined) return undefined;
+  const program: ApplicationModules = {
+    ...{ entry: ownTool("threads/plainWorker", role), modules: [pathOfRole(role)], isCommonJs: isCommonJs(role) },
+    ...{ generated: undefined, plain: undefined, binding: "records", predictors: undefined },
+  };
+  return startEarly(program, environmentOfLoading("", { constants: [], frozenRoles: [{ role }] }), threads);
 }
 
 /** A worker has only the loaders that flags name. Mocha, for one, registers tsx in its own code. */
@@ -114,6 +142,7 @@ async function prepareDirectory(request: Request, log: Log): Promise<TemporaryDi
     predictorsFile: isLinked ? undefined : PREDICTORS_FILE,
   };
   try {
+    request.beforeJob(directory.path);
     await runJob(job, first, log);
   } catch (error) {
     directory.release();

@@ -1,15 +1,15 @@
 /** The worker threads of one system, as the main thread sees them. They live and fail together. */
 import { clearInterval, setInterval } from "node:timers";
-import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from "node:worker_threads";
+import { MessageChannel, receiveMessageOnPort, type MessagePort, type Worker } from "node:worker_threads";
 import type { ChangeWatch } from "../state/constants/changeWatch.ts";
 import { describeError } from "../system/errors.ts";
 import type { Log } from "../wire/log.ts";
 import { Activity, LOOK_MILLISECONDS } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { printOutput } from "./consoleOutput.ts";
-import { environmentOfThread } from "./environment.ts";
-import { loaderOfProgram, type ThreadProgram } from "./threadProgram.ts";
 import { PureAuditor } from "./pureAudit.ts";
+import { startWorker } from "./startWorker.ts";
+import type { ThreadProgram } from "./threadProgram.ts";
 import type { Answers, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";
 
 export interface WorkersOptions extends Pick<
@@ -160,13 +160,4 @@ function connectAll(threads: number): readonly (readonly (MessagePort | undefine
     }
   }
   return mesh;
-}
-
-/** Without `execArgv`, a worker has all flags of the application: its loaders, its conditions and its permissions. */
-function startWorker(program: ThreadProgram, setup: WorkerSetup): Worker {
-  return new Worker(loaderOfProgram(), {
-    workerData: { riven: setup, program },
-    transferList: [setup.reports, ...setup.ports.filter((port) => port !== undefined)],
-    env: environmentOfThread(),
-  });
 }

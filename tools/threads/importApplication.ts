@@ -2,30 +2,35 @@
  * Imports the application's modules on a worker. The worker has the application's flags and loaders, so each import
  * leads to the same code as there.
  */
+import { once } from "node:events";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
-import { workerData } from "node:worker_threads";
+import { parentPort, workerData, type MessagePort } from "node:worker_threads";
 import type { ApplicationModules } from "../../runtime/threads/index.ts";
 
-export const PROGRAM = (workerData as { readonly program: ApplicationModules }).program;
+/** An early worker gets its final program later; see runtime/threads/startWorker.ts. */
+const data = workerData as { readonly program: ApplicationModules; readonly isEarly?: true };
 
 export interface ImportedApplication {
   /** The modules that declare the roles. */
   readonly modules: readonly object[];
   /** The default export of the generated module. */
   readonly built: unknown;
+  readonly program: ApplicationModules;
 }
 
 export async function importApplication(): Promise<ImportedApplication> {
-  const { modules: paths, generated, binding, predictors } = PROGRAM;
+  const { modules: paths, binding, predictors } = data.program;
   const needsHooks = binding.length > 0 || predictors !== undefined;
   const hooks = needsHooks ? await import("../../plugin/loader/workerHooks.ts") : undefined;
   hooks?.installWorkerHooks(binding, predictors);
   const modules: object[] = [];
   for (const path of paths) modules.push(await importLikeApplication(path));
+  if (data.isEarly === true) Object.assign(data, ...((await once(parentPort as MessagePort, "message")) as object[]));
+  const { generated } = data.program;
   const loaded = generated === undefined ? undefined : await importLikeApplication(generated);
   if (typeof binding !== "string") await hooks?.recordVariables();
-  return { modules, built: (loaded as { readonly default?: unknown } | undefined)?.default };
+  return { modules, built: (loaded as { readonly default?: unknown } | undefined)?.default, program: data.program };
 }
 
 /** Codes of Node that say that it cannot find or read a module. The application has loaded the same ones. */
@@ -33,7 +38,7 @@ const NEEDS_LOADER = /^(?:ERR_)?MODULE_NOT_FOUND$|^ERR_(?:UNKNOWN_FILE_EXTENSION
 
 async function importLikeApplication(path: string): Promise<object> {
   try {
-    return (PROGRAM.isCommonJs ? createRequire(path)(path) : await import(pathToFileURL(path).href)) as object;
+    return (data.program.isCommonJs ? createRequire(path)(path) : await import(pathToFileURL(path).href)) as object;
   } catch (cause) {
     const { name, code = "", message } = Object(cause) as NodeJS.ErrnoException;
     const isUnparsed = name === "SyntaxError" && /\.[cm]?ts$/.test(path);

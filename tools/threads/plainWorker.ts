@@ -2,7 +2,7 @@
 import { runPlain } from "../../runtime/threads/plain/runPlain.ts";
 import type { PlainService } from "../../decorators/plainService.ts";
 import type { BuiltServices } from "../../runtime/entry/index.ts";
-import { importApplication, PROGRAM } from "./importApplication.ts";
+import { importApplication } from "./importApplication.ts";
 
-const { built } = await importApplication();
-await runPlain((built as BuiltServices).plain?.[PROGRAM.plain ?? ""] as PlainService);
+const { built, program } = await importApplication();
+await runPlain((built as BuiltServices).plain?.[program.plain ?? ""] as PlainService);

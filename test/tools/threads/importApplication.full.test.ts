@@ -52,6 +52,12 @@ it.each(["plain", "hosted"])(
   120_000,
 );
 
+it("runs an edited service, whose threads have loaded during its proof", () => {
+  writeFiles(directory.path, { "plain/shop.ts": shop("").replace("flat: 1", "flat: 2") });
+  expect(run("--import=tsx", "main.mjs", "plain")).toBe("102 102 204\n".repeat(2));
+  writeFiles(directory.path, { "plain/shop.ts": shop("") });
+}, 120_000);
+
 it("links a program where the application registers tsx in its code", () => {
   expect(run("registers.mjs", "plain")).toBe("101 101 202\n".repeat(2));
 }, 120_000);

@@ -71,8 +71,8 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/codec.ts"),
     },
     durable: {
-      about: "durable calls to a service and to better-sqlite3, which it installs",
-      before: [BUILD, ["scripts/install.mjs", "bench/durable/sqlite"]],
+      about: "durable calls to a service and to node:sqlite",
+      before: [BUILD],
       command: tsx("bench/durable/main.ts"),
     },
     editor: {

@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- durable` compares durable calls to a service with those to better-sqlite3. Each is a process, and
+ * `npm run bench -- durable` compares durable calls to a service with those to `node:sqlite`. Each is a process, and
  * they take turns. Writes bench/results/durable.json.
  */
 import type { ChildProcess } from "node:child_process";
@@ -11,7 +11,7 @@ import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";
 import { answerOf } from "../answerOf.ts";
 import { Application } from "../threads/application.ts";
-import type { Folders, Load, Window } from "./application/contender.ts";
+import type { Load, Window } from "./application/contender.ts";
 
 const IN_FLIGHT = [1, 64, 1024];
 const ROUNDS = 9;
@@ -23,7 +23,7 @@ async function launch(kind: "sqlite" | "riven"): Promise<ChildProcess> {
   // The system's temporary directory may be in memory, where a sync is free.
   const data = temporaryDirectory(`riven-durable-${kind}-`, resolve(".")).path;
   const child = application.fork(kind);
-  child.send({ data, installation: resolve("bench/durable/sqlite") } satisfies Folders);
+  child.send(data);
   await answerOf(child);
   await measure(child, { inFlight: 64, milliseconds: WARM_UP_MILLISECONDS });
   return child;

@@ -28,7 +28,7 @@ const developmentOnly = Object.fromEntries(
 );
 
 const tools = Object.fromEntries(
-  ["docs/.vitepress", "test/mutation/stryker", "bench/durable/sqlite", "test/package/toolchains"].flatMap((folder) => {
+  ["docs/.vitepress", "test/mutation/stryker", "test/package/toolchains"].flatMap((folder) => {
     const manifest = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")) as typeof packageJson;
     return Object.entries(manifest.devDependencies);
   }),

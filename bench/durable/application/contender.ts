@@ -4,11 +4,6 @@ import { service } from "riven/runtime";
 import { Ledger } from "./ledger.ts";
 import { openSqliteLedger, type Put } from "./sqliteLedger.ts";
 
-export interface Folders {
-  readonly data: string;
-  readonly installation: string;
-}
-
 export interface Load {
   readonly inFlight: number;
   readonly milliseconds: number;
@@ -25,8 +20,8 @@ const KEYS = Array.from({ length: 10_000 }, (_, index) => `customer-${String(ind
 /** A prime, so that the calls reach all keys, in no order. */
 const STRIDE = 7919;
 
-async function open({ data, installation }: Folders): Promise<Put> {
-  if (process.argv[2] === "sqlite") return openSqliteLedger(data, installation);
+async function open(data: string): Promise<Put> {
+  if (process.argv[2] === "sqlite") return openSqliteLedger(data);
   const ledger = await service(Ledger, { threads: 2, data, log: () => undefined });
   return (key, account) => ledger.put(key, account);
 }
@@ -50,8 +45,8 @@ async function measure(put: Put, { inFlight, milliseconds }: Load): Promise<Wind
   return { wall: (1000 * (performance.now() - begun)) / calls, cpu: (user + system) / calls };
 }
 
-const [folders] = (await once(process, "message")) as [Folders];
-const put = await open(folders);
+const [data] = (await once(process, "message")) as [string];
+const put = await open(data);
 process.on("message", (load: Load) => void measure(put, load).then((window) => process.send?.(window)));
 process.on("disconnect", () => process.exit());
 process.send?.("ready");

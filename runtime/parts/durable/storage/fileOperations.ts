@@ -22,6 +22,7 @@ export interface FileOperations {
 
 export const diskFiles: FileOperations = {
   makeDirectory: (path) => {
+    requireSync();
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === false)
       throw new Error(`${path} is a file, but must be a directory.`);
     const first = mkdirSync(path, { recursive: true });
@@ -48,6 +49,16 @@ export const diskFiles: FileOperations = {
     else withFile(path, "r", fsyncSync);
   },
 };
+
+/** Fails before anything is stored. The error comes before Node looks at the descriptor, which no file has. */
+function requireSync(): void {
+  try {
+    fsyncSync(2 ** 31 - 1);
+  } catch (error) {
+    if (!hasCode(error, ["ERR_ACCESS_DENIED"])) return;
+    throw new Error("Node forbids fsync under --permission, so durable state needs a process without that flag.");
+  }
+}
 
 /** Retries on Windows, which refuses to replace or move a file that a reader, such as a virus scanner, has open. */
 function whenUnused(operation: () => void): void {

@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,4 +27,12 @@ it("replaces a file that another process is reading", async () => {
     await once(reader, "close");
     parent.release();
   }
+});
+
+it("says that --permission forbids durable state, even in a directory that exists", () => {
+  const script = `require("./runtime/parts/durable/storage/fileOperations.ts").diskFiles.makeDirectory(".")`;
+  const flags = ["--permission", "--allow-fs-read=*", "--allow-fs-write=*"];
+  const env = { ...process.env, NODE_OPTIONS: "" };
+  const { stderr } = spawnSync(process.execPath, [...flags, "-e", script], { env, encoding: "utf8" });
+  expect(stderr).toMatch(/^Error: Node forbids fsync under --permission/m);
 });

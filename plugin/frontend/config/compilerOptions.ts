@@ -6,9 +6,10 @@ import { installedFolder } from "../../loader/installedFolder.ts";
 import { readPackage } from "../../loader/packageOf.ts";
 import { programLike } from "./programLike.ts";
 
-/** The options of a project without a `tsconfig.json`. */
+/** The options of a project without a `tsconfig.json`. Its built-ins are those that `riven init` would enable. */
 export const WITHOUT_CONFIG: CompilerOptions = {
-  target: ts.ScriptTarget.ES2022,
+  target: ts.ScriptTarget.ES2024,
+  lib: ["lib.esnext.d.ts", "lib.dom.d.ts"],
   module: ts.ModuleKind.NodeNext,
   strict: true,
   allowImportingTsExtensions: true,

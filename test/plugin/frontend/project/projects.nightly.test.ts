@@ -35,6 +35,12 @@ test("a package without a tsconfig.json builds, and generated imports end as tho
   expect(emitted("index.ts")).toContain('from "./routing";');
 });
 
+test("a package without a tsconfig.json may use the built-ins of Node 26", () => {
+  const keys = `${NORMAL}\nexport const later = () => [[2, 1].toSorted(), new Map().getOrInsert(1, 2), Temporal.Now];`;
+  writeFiles(root, storeProtocol({ keys }));
+  expect(codes()).toEqual([]);
+});
+
 test("a solution leads to the project that has the sources, through other solutions and cycles", () => {
   writeFiles(root, {
     "tsconfig.json": { files: [], references: [{ path: "./tsconfig.spec.json" }, { path: "./config" }] },

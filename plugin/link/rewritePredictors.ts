@@ -1,6 +1,7 @@
 /** Activates the predictors of services in a program that will host them. The verifier's programs have none. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { parseModule } from "../loader/binding/syntax.ts";
 import { isTypeScriptSource } from "../loader/findAheadModules.ts";
 import { specifiersIn } from "../loader/findSources.ts";
 import { buildInPlace, type InPlaceOptions, type RewrittenModule } from "../loader/rewriteInPlace.ts";
@@ -38,14 +39,16 @@ export function predictorsOfModules(
     const path = resolve(folder, relative(sources, source)).replace(/ts$/, "js");
     return [path, { ...module, code: module.javascript[isEsModule(path) ? "module" : "commonjs"] }];
   });
-  return new Map(compiled.every(([path, { code }]) => importsAlike(code, path)) ? compiled : []);
+  return new Map(compiled.every(([path, { javascript }]) => importsAlike(javascript.module, path)) ? compiled : []);
 }
 
 /** The project's compiler may have changed the paths of imports. Those of the source then lead to other sources, or nowhere. */
 function importsAlike(rewritten: string, compiled: string): boolean {
   if (!existsSync(compiled)) return false;
   const known = new Set([...specifiersIn(readFileSync(compiled, "utf8")), "riven/ahead"]);
-  return specifiersIn(rewritten).every((specifier) => known.has(specifier));
+  return (parseModule(rewritten) ?? []).every(
+    ({ node, key }) => key !== "source" || node.type !== "StringLiteral" || known.has(node.value),
+  );
 }
 
 /** This only decides whether the compiler is asked, which then goes by symbols. */

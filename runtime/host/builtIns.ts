@@ -67,7 +67,7 @@ const { entries, hasOwn, keys } = Object;
 function hideProtoFromHandlers(): void {
   hidesProto = true;
   const native = Object.getOwnPropertyDescriptor(Object.prototype, "__proto__");
-  if (native === undefined) return;
+  if (native === undefined || refusesProto(native)) return;
   Reflect.defineProperty(Object.prototype, "__proto__", {
     get(this: object): unknown {
       return ambient.scope === globalThis ? native.get?.call(this) : undefined;
@@ -79,4 +79,14 @@ function hideProtoFromHandlers(): void {
       Object.defineProperty(this, "__proto__", { value, writable: true, enumerable: true, configurable: true });
     },
   });
+}
+
+/** Under `--disable-proto=throw`, the key leads nowhere, and must throw in a handler as it does elsewhere. */
+function refusesProto(native: PropertyDescriptor): boolean {
+  try {
+    native.get?.call({});
+    return false;
+  } catch {
+    return true;
+  }
 }

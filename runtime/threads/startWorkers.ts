@@ -75,8 +75,17 @@ export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
     end?.shutdown.ignoreExit();
     await workers.terminate();
     // The error of a module or a constructor says more than the news that its thread has failed.
-    throw error instanceof Error && hasIdentity(error.cause) ? error.cause : error;
+    throw error instanceof Error && hasIdentity(error.cause) ? explained(error.cause, workers.name) : error;
   }
+}
+
+function explained(cause: object, name: string): object {
+  if (!(cause instanceof Error) || (cause as NodeJS.ErrnoException).code !== "EADDRINUSE") return cause;
+  return new Error(
+    `A thread of ${name} could not start: ${cause.message}. Each thread runs the preloads and the modules of the class ` +
+      "again. Open the server in another module, or only if isMainThread of node:worker_threads is true.",
+    { cause },
+  );
 }
 
 function requireAgreement(

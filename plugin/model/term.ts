@@ -139,6 +139,11 @@ export interface Input {
   readonly gives?: Primitive;
 }
 
+/** Tests for the time of day. The origin of `performance.now()` differs between processes, and after a restart. */
+export function isWallClock(input: Input | undefined): boolean {
+  return input?.source === "clock" && input.name !== "performance.now";
+}
+
 /** The property of a location that an access observes or changes. */
 export type Aspect =
   | "value"

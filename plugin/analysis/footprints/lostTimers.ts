@@ -17,8 +17,7 @@
 import { isInitialTimer } from "../../../decorators/conventions.ts";
 import { effectsIn, findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { type Span, contains, isSameSpan } from "../../model/span.ts";
-import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
-import { isWallClock } from "../replication/partitionedState.ts";
+import { isWallClock, dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
 import { inferFootprint, type StateAccess } from "./inferFootprints.ts";
 
 export interface LostTimer {

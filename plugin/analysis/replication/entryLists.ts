@@ -13,15 +13,8 @@
 import { comprehensionOf, loopOf, sortOf, tupleOf, type ComprehensionItem } from "../../model/comprehension.ts";
 import type { Condition } from "../../model/effect.ts";
 import { shapeOf } from "../../model/protocol.ts";
-import { sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
-import {
-  columnOf,
-  identifyingColumns,
-  isDivided,
-  isWhole,
-  type PartitionedState,
-  isWallClock,
-} from "./partitionedState.ts";
+import { isWallClock, sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
+import { columnOf, identifyingColumns, isDivided, isWhole, type PartitionedState } from "./partitionedState.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { asRead, isInEveryEntry } from "./totalOrder.ts";
 

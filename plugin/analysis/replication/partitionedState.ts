@@ -21,7 +21,7 @@ import {
   termsWithin,
   writtenKey,
   type Cell,
-  type Input,
+  isWallClock,
   type Term,
 } from "../../model/term.ts";
 
@@ -58,14 +58,6 @@ export function dependsOnPartitioned(term: Term, state: PartitionedState, isKnow
     (dependsOnAnything(term) && termsWithin(term).some(isUnknown)) ||
     cellsRead(term).some(({ field }) => isDivided(state, field))
   );
-}
-
-/**
- * The coordinator reads the time of day for all partitions. The origin of `performance.now()` differs between
- * processes.
- */
-export function isWallClock(input: Input | undefined): boolean {
-  return input?.source === "clock" && input.name !== "performance.now";
 }
 
 export function isWhole({ keys }: Cell): boolean {

@@ -15,11 +15,11 @@
 import type { Effect, EntryLoop, HandlerBody } from "../../model/effect.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { isSameSpan, type Span } from "../../model/span.ts";
-import type { Cell } from "../../model/term.ts";
+import { isWallClock, type Cell } from "../../model/term.ts";
 import { inferEffectFootprint } from "../footprints/inferFootprints.ts";
 import type { RecoveryProblem } from "./recoveryBlockers.ts";
 import { isAllEntries, isOwnKey } from "./entryLists.ts";
-import { isWallClock, type PartitionedState } from "./partitionedState.ts";
+import { type PartitionedState } from "./partitionedState.ts";
 import { needsOnlyOwnEntry } from "./throwSites.ts";
 
 export interface EntryBlocker {

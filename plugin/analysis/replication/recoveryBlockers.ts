@@ -20,10 +20,9 @@ import { loopOf } from "../../model/comprehension.ts";
 import { exactlyUntilThrow } from "../../model/exact.ts";
 import type { Coupling, Effect, HandlerBody, InputSite, ThrowSite } from "../../model/effect.ts";
 import { shapeOf, type Handler, type Role } from "../../model/protocol.ts";
-import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { isWallClock, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import type { Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
-import { isWallClock } from "./partitionedState.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
 
 export interface RecoveryBlocker {

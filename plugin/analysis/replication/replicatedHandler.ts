@@ -19,7 +19,7 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { findStateField, isFifo, memberOfField, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { type Cell, type Term, literal, sameTerm, termsWithin } from "../../model/term.ts";
+import { isWallClock, type Cell, type Term, literal, sameTerm, termsWithin } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
@@ -32,7 +32,6 @@ import {
   isSumOfShares,
   isWhole,
   type PartitionedState,
-  isWallClock,
 } from "./partitionedState.ts";
 import { causesOfThrow, needsOnlyOwnEntry } from "./throwSites.ts";
 import { findEntryBlockers, loopsOverEntries, type EntryBlocker } from "./perEntry.ts";

@@ -21,6 +21,7 @@ import { entryFor, isOneOf, type Operator, type OperatorTable } from "../../mode
 import { pureForm } from "../../model/pureForm.ts";
 import { findStateField, startsEmpty, writesTo, type Handler, type Role } from "../../model/protocol.ts";
 import {
+  isWallClock,
   argumentsOf,
   mapSubterms,
   mayOverlap,
@@ -32,7 +33,7 @@ import {
 } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isAlwaysOfType } from "../monotonicity/terms/payloadPaths.ts";
-import { hasOnlyOwnWrites, isEmpty, isWallClock, type PartitionedState } from "./partitionedState.ts";
+import { hasOnlyOwnWrites, isEmpty, type PartitionedState } from "./partitionedState.ts";
 import { isOptional, locationOf, sameLocation, shapeAt } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";

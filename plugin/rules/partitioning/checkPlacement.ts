@@ -24,13 +24,13 @@ import {
 import type { Partitioning, Proof, ReplicatedHandler } from "../../model/component.ts";
 import { shapeOf, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
+import { isWallClock } from "../../model/term.ts";
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
 import { checkSealing, type SealBlocker } from "./sealing.ts";
 import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { isAllEntries } from "../../analysis/replication/entryLists.ts";
-import { isWallClock } from "../../analysis/replication/partitionedState.ts";
 import type { PlacementCandidate, CheckedHandler } from "./placementCandidates.ts";
 import { proveReplication } from "./proveReplication.ts";
 import type { ReplicationBlocker } from "../../analysis/replication/replicatedHandler.ts";

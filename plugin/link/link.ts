@@ -10,7 +10,8 @@ import type { BuildFailure, Loader, OnLoadResult, Metafile, Plugin } from "esbui
 import { folderWith } from "../../decorators/manifest.ts";
 import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../loader/bindModule.ts";
 import { withCheapNames } from "../loader/binding/keepNames.ts";
-import { readPackage } from "../loader/packageOf.ts";
+import { installedFolder } from "../loader/installedFolder.ts";
+import { dependsOnRiven, readPackage } from "../loader/packageOf.ts";
 import { withLinesOnly } from "../loader/sourceMaps.ts";
 import { lookupsOfImport } from "./lookups.ts";
 import { withoutComments } from "./withoutComments.ts";
@@ -18,6 +19,8 @@ import { withoutComments } from "./withoutComments.ts";
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
   readonly entry: string;
+  /** Present if the entry is the output of the application's bundler: the folder from which it imports Riven. */
+  readonly bundledIn?: string;
   /** The absolute path of the `.mjs` file to write. */
   readonly outfile: string;
   /** The configuration for all modules. If undefined, each module uses its nearest `tsconfig.json`. */
@@ -79,14 +82,18 @@ export function writeProgram(
  * @throws Error with the source location when a module cannot be compiled.
  */
 export async function link(options: BundleOptions): Promise<LinkedProgram> {
-  const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
+  const { entry, bundledIn, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
   const inputs = new Set<string>();
   const lookups: string[] = [];
   const holdsRiven = options.withRiven === true || standaloneRoot !== undefined;
   const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
   try {
     const { outputFiles, metafile } = await build({
-      stdin: { contents: entry, resolveDir: fileURLToPath(new URL("../..", import.meta.url)), sourcefile: "program" },
+      stdin: {
+        contents: entry,
+        resolveDir: bundledIn ?? fileURLToPath(new URL("../..", import.meta.url)),
+        sourcefile: "program",
+      },
       outfile,
       bundle: true,
       format: "esm",
@@ -104,9 +111,10 @@ export async function link(options: BundleOptions): Promise<LinkedProgram> {
         __dirname: `${IMPORT_META}.dirname`,
         __filename: `${IMPORT_META}.filename`,
       },
-      banner: { js: REQUIRE },
+      banner: { js: bundledIn === undefined ? REQUIRE : `${REQUIRE} const ${IMPORT_META} = import.meta;` },
       plugins: [
         observed(lookups),
+        ...(bundledIn === undefined ? [] : [externalsOfBundler(bundledIn)]),
         ...(holdsRiven ? [withoutSideEffects] : []),
         overlaid(overlay),
         installedPackages(inputs, options),
@@ -165,6 +173,22 @@ function observed(lookups: string[]): Plugin {
         if (isAbsolute(importer) && !isRivenFile(importer) && resolveDir !== "")
           lookups.push(...lookupsOfImport(path, resolveDir));
         return undefined;
+      });
+    },
+  };
+}
+
+/** Keeps what a bundler has left external, except Riven and the packages that must be bound to this copy of it. */
+function externalsOfBundler(folder: string): Plugin {
+  return {
+    name: "externals-of-bundler",
+    setup(builder) {
+      builder.onResolve({ filter: /./ }, ({ path, importer }) => {
+        if (basename(importer) !== "program" || isRivenFile(path)) return undefined;
+        const name = /^(?:@[^/]+\/)?[^/]*/.exec(path)?.[0] ?? path;
+        const isJoined =
+          name === "riven" || (/^[@\w]/.test(name) && dependsOnRiven(readPackage(installedFolder(name, folder))));
+        return isJoined ? undefined : { path, external: true };
       });
     },
   };

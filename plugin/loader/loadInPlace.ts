@@ -18,7 +18,7 @@ export function loadInPlace({ text: loaded, format }: LoadedModule, path: string
   const mayChange = isTypeScriptSource(file) && mentionsAheadOrPure(overlay[file] ?? loaded);
   // Under `riven verify`, two hooks may see the module.
   if (!mayChange || /\$rivenAhead\.(?:activate|attach)\(/.test(loaded)) return undefined;
-  const rewrite = rewriteInPlace(readFileSync(file, "utf8"), file);
+  const rewrite = rewriteInPlace(readFileSync(file, "utf8"), file, { locate: (source) => source });
   if (rewrite === undefined) return undefined;
   const { application, module } = rewrite;
   if (module === undefined) {

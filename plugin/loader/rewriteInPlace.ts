@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { digestOfText, fingerprintOf, folderWith, isCurrent, type Manifest } from "../../decorators/manifest.ts";
 import { withoutPreloads } from "../../decorators/nodeOptions.ts";
 import {
@@ -16,12 +17,35 @@ import {
   mentionsAheadOrPure,
   seemsToImportAhead,
 } from "./findAheadModules.ts";
+import { correctImports, type ResolvedImport } from "./importsOfNode.ts";
 import { overlay, overlayFile } from "./overlay.ts";
 import { ownLoader, ownModule } from "./ownModule.ts";
 
 export interface InPlaceOptions {
-  /** For a bundler: the workers' programs hold their packages, except these. Otherwise they load all from disk. */
+  /** For a cluster's bundle: the workers' programs hold their packages, except these. Otherwise they load all from disk. */
   readonly external?: readonly string[] | undefined;
+  /** For a bundler, which builds each component itself, and appends the function that returns it. */
+  readonly leavesUnlinked?: boolean | undefined;
+  /** Present if the components must follow Node's resolution in this thread. Returns the path by which it loads a source. */
+  readonly locate?: (source: string) => string;
+  /** The imports that Node resolves differently from TypeScript and the linker. */
+  readonly corrected?: readonly ResolvedImport[];
+}
+
+/** The pure functions of a module, with the code that they reach. */
+export interface UnlinkedComponent {
+  /** The module that gets the component. The workers resolve its packages from there. */
+  readonly file: string;
+  /** JavaScript that passes the functions to `$provide`. */
+  readonly entry: string;
+  /** The sliced modules, by absolute path. */
+  readonly texts: { readonly [file: string]: string };
+  /** Imports that the linker must follow, whatever `paths` and conditions have led to them. */
+  readonly imports: readonly ResolvedImport[];
+  /** The absolute paths of the files that the compiler has read. */
+  readonly analysed: readonly string[];
+  /** True if the application loads the packages of the module with `require`. */
+  readonly isCommonJs: boolean;
 }
 
 /** The request to the child process. */
@@ -38,6 +62,9 @@ export interface RewrittenModule {
   readonly map: string;
   /** The same as JavaScript with a source map, for a hook that runs after the program's own loader. */
   readonly javascript: { readonly module: string; readonly commonjs: string };
+  /** The imports of the project's modules in its component, as they are linked. */
+  readonly imports: readonly ResolvedImport[];
+  readonly unlinked?: UnlinkedComponent | undefined;
 }
 
 export interface BuiltApplication {
@@ -117,7 +144,12 @@ export function buildInPlace(job: InPlaceJob): readonly BuiltApplication[] {
   const built = known?.every(({ manifest }) => isCurrent(manifest)) === true ? known : runBuilder(job);
   if (built !== known) writeCache(cache, built);
   builds.set(key, built);
-  return built;
+  const { locate, corrected = [] } = job;
+  const isNew = (found: ResolvedImport): boolean => !corrected.some((other) => isDeepStrictEqual(other, found));
+  const imports = built.flatMap(({ modules }) => Object.values(modules).flatMap((module) => module?.imports ?? []));
+  const others = locate === undefined ? [] : correctImports(imports, locate).filter(isNew);
+  // A module that replaces another has imports of its own.
+  return others.length === 0 ? built : buildInPlace({ ...job, corrected: [...corrected, ...others] });
 }
 
 /** The build of an overlay is removed with it. */

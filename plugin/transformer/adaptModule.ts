@@ -21,8 +21,7 @@ export interface RivenOptions {
 /** Options of `riven/unplugin`. */
 export interface BundlerOptions extends RivenOptions {
   /**
-   * The packages that worker threads load from `node_modules`, such as those with native code. The plugin bundles all
-   * others with the threads' program.
+   * The packages that worker threads load from `node_modules`, in addition to the bundler's own externals.
    */
   readonly external?: readonly string[];
 }

@@ -11,15 +11,19 @@ import type {
 } from "unplugin";
 import type { Diagnostic } from "../diagnostics/index.ts";
 import { messageOf } from "../editor/index.ts";
-import { programFunction, servicesModule, TYPESCRIPT } from "./adaptationOf.ts";
-import type { BundlerOptions } from "./adaptModule.ts";
+import { TYPESCRIPT } from "./adaptationOf.ts";
+import { adaptGenerated, type BundlerOptions } from "./adaptModule.ts";
 import { BoundModules } from "./boundModules.ts";
-import type { BuiltProtocol, BuiltProtocols, BuiltRole } from "./builtProtocols.ts";
+import type { BuiltProtocols } from "./builtProtocols.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
+import { componentOf, printEmbedded, programsOf } from "./embed.ts";
+import * as esbuild from "./nested/esbuild.ts";
+import { nestedJobs, type NestedBuild, type NestedJob } from "./nested/nestedBuild.ts";
+import { RollupHost, TWIN, withUnbound } from "./nested/rollup.ts";
+import * as webpack from "./nested/webpack.ts";
 import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
-import { nearestConfig, outputIndex } from "../internal.ts";
-import { packWorker, type WorkerModules } from "../link/linkWorker.ts";
+import { isGenerated, nearestConfig } from "../internal.ts";
 import { bindModule, isProjectModule, type BoundModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
@@ -28,30 +32,63 @@ interface VitestContext {
   defineCacheKeyGenerator?(keyOf: (module: { readonly id: string }) => false | undefined): void;
 }
 
+/** The state that the plugins share. */
+interface Bundling {
+  readonly framework: Framework;
+  /** Present under Rollup, Rolldown and Vite. */
+  readonly host: RollupHost | undefined;
+  /** Vite's server and Vitest leave the sources where they are, and need no program for threads. */
+  isServed: boolean;
+}
+
 export function createBundlerPlugins(
   options: BundlerOptions,
   framework: Framework,
   protocols: BuiltProtocols,
 ): UnpluginOptions[] {
-  return [attachRewrites(options, framework, protocols), bindModules(new BoundModules(protocols))];
+  const host = ["rollup", "rolldown", "vite"].includes(framework) ? new RollupHost() : undefined;
+  const bundling: Bundling = { framework, host, isServed: false };
+  const steps = [attachRewrites(options, bundling, protocols), bindModules(new BoundModules(protocols), bundling)];
+  if (host === undefined) return steps;
+  const [first, last] = host.hooks();
+  return [
+    { name: "riven:first", enforce: "pre", [framework]: first },
+    ...steps,
+    { name: "riven:last", enforce: "post", [framework]: last },
+  ];
 }
 
-function attachRewrites(options: BundlerOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions {
-  /** Vite's server and Vitest leave the sources where they are, so workers can load those. */
-  let isServed = false;
-  async function printProgram(protocol: BuiltProtocol, plain: BuiltRole | undefined): Promise<string> {
-    const modules = isServed || !protocol.isWritten ? undefined : workerModules(protocol, plain);
-    const program = modules && (await packWorker(modules, protocol.root, options.external ?? []));
-    return `\nfunction ${programFunction(protocol, plain?.name)}() { return ${program === undefined ? "undefined" : `"${program}"`}; }\n`;
-  }
-  const printPrograms = (protocol: BuiltProtocol): Promise<string>[] =>
-    [undefined, ...protocol.plain].map((plain) => printProgram(protocol, plain));
+/** Returns the job if a hook is called for a nested build. */
+function jobOf(context: Pick<UnpluginBuildContext, "getNativeBuildContext">): NestedJob | undefined {
+  const native = context.getNativeBuildContext?.();
+  if (native?.framework === "esbuild") return nestedJobs.get(native.build.initialOptions);
+  return native && "compiler" in native ? nestedJobs.get(native.compiler as object) : undefined;
+}
+
+function nestedBuildOf(context: UnpluginBuildContext, framework: Framework): NestedBuild {
+  const native = context.getNativeBuildContext?.();
+  return async (job) => {
+    const loader = native && "loaderContext" in native ? (native.loaderContext as webpack.LoaderContext) : undefined;
+    const output = await (native?.framework === "esbuild"
+      ? esbuild.buildWithEsbuild(native.build, job)
+      : loader && webpack.buildWithWebpack(loader, job));
+    if (output === undefined)
+      throw new Error(
+        `the settings of ${framework} would not apply to it. Use esbuild, Vite, Rollup, Rolldown, webpack or Rspack.`,
+      );
+    for (const input of output.inputs.filter(existsSync)) context.addWatchFile(input);
+    return output;
+  };
+}
+
+function attachRewrites(options: BundlerOptions, bundling: Bundling, protocols: BuiltProtocols): UnpluginOptions {
+  const { framework, host } = bundling;
   // Vitest shows the line of an error, but does not name its file.
-  const omitsLocation = (): boolean => isServed || framework === "webpack" || framework === "rspack";
+  const omitsLocation = (): boolean => bundling.isServed || framework === "webpack" || framework === "rspack";
   /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
   const reported = new Set<string>();
   /** The text that `load` has returned for each module. */
-  const sources = new Map<string, string>();
+  const sources = host?.sources ?? new Map<string, string>();
   const loaded = (file: string, code: string, map?: string): { code: string; map: SourceMapCompact | null } => {
     sources.set(file, code);
     return { code, map: map === undefined ? null : (JSON.parse(map) as SourceMapCompact) };
@@ -60,14 +97,17 @@ function attachRewrites(options: BundlerOptions, framework: Framework, protocols
     name: "riven",
     enforce: "pre",
     buildStart() {
-      reported.clear();
+      if (jobOf(this) === undefined) reported.clear();
     },
+    esbuild: { setup: esbuild.resolveAsWritten },
+    webpack: webpack.resolveAsWritten,
+    rspack: webpack.resolveAsWritten,
     ...((framework === "vite" || framework === "rolldown") && {
       transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
     }),
     vite: {
       configResolved({ command }: { readonly command: string }) {
-        isServed = command === "serve";
+        bundling.isServed = command === "serve";
       },
       // Vitest caches a module by its own text, but the rewrite and the binding depend on other modules.
       configureVitest(vitest: VitestContext) {
@@ -79,7 +119,8 @@ function attachRewrites(options: BundlerOptions, framework: Framework, protocols
         order: "post",
         handler(code, file) {
           // `@rollup/plugin-typescript` compiles a module when it loads it, and so misses those that this plugin loads.
-          if (sources.get(file) === code) return transpile(code, file);
+          if (sources.get(file) === code || (sources.has(file) && host?.compilesOnLoad === true))
+            return transpile(code, file);
           // Rollup would remove the unused variable that names a decorated class in the output of `tsc`.
           return code.includes("__esDecorate") && isProjectModule(file) ? { moduleSideEffects: "no-treeshake" } : null;
         },
@@ -91,10 +132,19 @@ function attachRewrites(options: BundlerOptions, framework: Framework, protocols
       filter: { id: TYPESCRIPT },
       async handler(file) {
         if (!existsSync(file)) return undefined; // a virtual module of another plugin
-        const settings = { ...options, isBundled: true, external: isServed ? undefined : (options.external ?? []) };
-        const prepared = prepareSource(readFileSync(file, "utf8"), file, settings, protocols);
+        const [text, job, { isServed }] = [readFileSync(file, "utf8"), jobOf(this), bundling];
+        if (job !== undefined) {
+          const generated = isGenerated(text) ? adaptGenerated(text, file) : undefined;
+          return generated ? loaded(file, generated.code, generated.map) : job.texts[file];
+        }
+        const prepared = prepareSource(
+          text,
+          file,
+          { ...options, isBundled: true, leavesUnlinked: !isServed },
+          protocols,
+        );
         if (prepared === undefined) return undefined;
-        const { code, map, built, startsThreads } = prepared;
+        const { code, map, built, startsThreads, unlinked } = prepared;
         for (const { folder, root, diagnostics, inputs } of built) {
           for (const input of inputs) this.addWatchFile(input);
           if (reported.has(folder)) continue;
@@ -107,36 +157,40 @@ function attachRewrites(options: BundlerOptions, framework: Framework, protocols
           // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
           for (const error of errors) this.error(messageAt(error, root, omitsLocation()));
         }
-        const programs = startsThreads ? await Promise.all(built.flatMap(printPrograms)) : [];
-        return loaded(file, code + programs.join(""), map);
+        const { external = [] } = options;
+        const programs = startsThreads
+          ? built.flatMap((each) => programsOf(each, isServed ? undefined : external))
+          : [];
+        const embedded = unlinked ? [...programs, componentOf(unlinked, external)] : programs;
+        const print = (build: NestedBuild): Promise<string> => printEmbedded(embedded, build);
+        const names = embedded.map(({ name }) => name).join(", ");
+        const isImported = host !== undefined && !isServed && names !== "";
+        return loaded(
+          file,
+          code + (isImported ? host.embed(file, names, print) : await print(nestedBuildOf(this, framework))),
+          map,
+        );
       },
     },
   };
-}
-
-/** Lists the modules of a plain service's workers, or else those of all other roles, if there are any. */
-function workerModules(protocol: BuiltProtocol, service: BuiltRole | undefined): WorkerModules | undefined {
-  const { folder, roles, plain } = protocol;
-  if (service !== undefined) {
-    const module = servicesModule(protocol);
-    if (module === undefined) return undefined;
-    return { roles: [service.file], rewritten: undefined, plain: { module, name: service.name } };
-  }
-  if (roles.every((role) => plain.some(({ name }) => name === role.name))) return undefined;
-  return { roles: [...new Set(roles.map(({ file }) => file))], rewritten: outputIndex(folder) };
 }
 
 /**
  * Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's
  * own compiler sees the source.
  */
-function bindModules(bound: BoundModules): UnpluginOptions {
+function bindModules(bound: BoundModules, bundling: Bundling): UnpluginOptions {
+  type Context = Pick<UnpluginBuildContext, "addWatchFile" | "getNativeBuildContext">;
   let loaders: BuildOptions["loader"];
-  function handler(
-    this: Pick<UnpluginBuildContext, "addWatchFile">,
-    code: string,
-    file: string,
-  ): BoundModule | undefined {
+  function handler(this: Context, code: string, file: string): BoundModule | undefined {
+    const job = jobOf(this);
+    if (job !== undefined) return job.bind?.(code, file);
+    const result = bindForApplication.call(this, code, file);
+    if (bundling.host === undefined || bundling.isServed || !isProjectModule(file)) return result;
+    const mayRunOnThreads = TWIN.test(file) || bound.has(file) || bound.isOfPlainService(file);
+    return mayRunOnThreads ? (withUnbound(this, code, result) as BoundModule) : result;
+  }
+  function bindForApplication(this: Context, code: string, file: string): BoundModule | undefined {
     if (!isProjectModule(file) || !existsSync(file)) return undefined;
     const binding = { buildSync, tsconfig: nearestConfig(dirname(file)) };
     if (bound.has(file)) return bindModule(code, file, binding);

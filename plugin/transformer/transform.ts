@@ -13,7 +13,7 @@ import remapping from "@jridgewell/remapping";
 import { ABSENT } from "../../decorators/manifest.ts";
 import { renderDiagnostics, sourceFiles, type Diagnostic } from "../diagnostics/index.ts";
 import { bindModule, withInlineMap, type BindOptions } from "../loader/bindModule.ts";
-import { rewriteInPlace } from "../loader/rewriteInPlace.ts";
+import { rewriteInPlace, type UnlinkedComponent } from "../loader/rewriteInPlace.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import type { AdaptedModule, AdaptOptions } from "./adaptModule.ts";
 import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
@@ -23,6 +23,8 @@ export interface PreparedSource extends AdaptedModule {
   readonly built: readonly BuiltProtocol[];
   /** True if the module may start worker threads for them. */
   readonly startsThreads: boolean;
+  /** The component that a bundler must append. */
+  readonly unlinked?: UnlinkedComponent | undefined;
 }
 
 /** Returns the TypeScript to compile in place of a module's text, or undefined if that needs no change. */
@@ -45,11 +47,16 @@ export function prepareSource(
     map: map && inPlace?.map ? composeMaps(map, inPlace.map) : map,
     built: [...built, ...(inPlace?.built ?? [])],
     startsThreads: adaptation.startsThreads === true,
+    unlinked: inPlace?.unlinked,
   };
 }
 
-function prepareInPlace(text: string, file: string, { rewrite, external }: AdaptOptions): PreparedSource | undefined {
-  const rewritten = rewrite === false ? undefined : rewriteInPlace(text, file, { external });
+function prepareInPlace(
+  text: string,
+  file: string,
+  { rewrite, leavesUnlinked }: AdaptOptions,
+): PreparedSource | undefined {
+  const rewritten = rewrite === false ? undefined : rewriteInPlace(text, file, { leavesUnlinked });
   if (rewritten === undefined) return undefined;
   const { module, application } = rewritten;
   const { root, manifest } = application;
@@ -61,7 +68,13 @@ function prepareInPlace(text: string, file: string, { rewrite, external }: Adapt
     // The rewrite is inside the module, so there are no files to import.
     ...{ isWritten: false, roles: [], plain: [], outputs: [] },
   };
-  return { code: module?.code ?? text, map: module?.map, built: [built], startsThreads: false };
+  return {
+    code: module?.code ?? text,
+    map: module?.map,
+    built: [built],
+    startsThreads: false,
+    unlinked: module?.unlinked,
+  };
 }
 
 /**

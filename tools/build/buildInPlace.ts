@@ -9,25 +9,29 @@ import {
   COMPONENT_FUNCTION,
   configurationOf,
   folderWith,
+  importOf,
   locateApplication,
   openApplication,
   openProject,
   relativePath,
   startOfFile,
+  type ComponentSource,
   type InPlaceModule,
   type InPlaceResult,
   type OpenProject,
 } from "../../plugin/internal.ts";
 import { withBaseConfigs } from "../../plugin/link/configurations.ts";
+import { linkComponent, type LinkedComponent } from "../../plugin/link/linkComponent.ts";
+import { requireStateless, StatefulModuleError } from "../../plugin/link/requireStateless.ts";
 import { withInlineMap } from "../../plugin/loader/bindModule.ts";
 import { overlay } from "../../plugin/loader/overlay.ts";
 import {
   type BuiltApplication,
   type InPlaceOptions,
   type RewrittenModule,
+  type UnlinkedComponent,
 } from "../../plugin/loader/rewriteInPlace.ts";
 import { toJavaScript } from "../../plugin/transformer/transpile.ts";
-import { linkComponent } from "./linkComponent.ts";
 
 export interface CheckedApplication extends InPlaceResult {
   /** The path of its `tsconfig.json`, or else that of its `package.json`. */
@@ -63,7 +67,7 @@ export function checkServicesInPlace([module = ""]: readonly string[]): readonly
 
 export async function linkInPlace(
   checked: CheckedApplication,
-  { external }: InPlaceOptions,
+  { external, leavesUnlinked = false, corrected = [] }: InPlaceOptions,
 ): Promise<BuiltApplication> {
   const { root, configuration, begun } = checked;
   const inputs = [
@@ -75,9 +79,11 @@ export async function linkInPlace(
   const modules = new Map<string, RewrittenModule | null>(checked.files.map((file) => [resolve(file), null]));
   for (const module of checked.emit()) {
     try {
-      const linked = module.component && (await linkComponent(module.file, module.component, external));
+      const unlinked = module.component && printComponent(resolve(module.file), module.component, checked.inputs);
+      const linked = unlinked && !leavesUnlinked ? await linkComponent(unlinked, { external, corrected }) : undefined;
+      if (corrected.length > 0) requireStateless(linked?.inputs ?? [], checked.inputs);
       inputs.push(...(linked?.inputs ?? []));
-      modules.set(resolve(module.file), complete(module, linked?.component));
+      modules.set(resolve(module.file), complete(module, linked, leavesUnlinked ? unlinked : undefined));
     } catch (error) {
       diagnostics.push(describeFailure(error, relativePath(root, module.file)));
     }
@@ -97,7 +103,29 @@ export async function linkInPlace(
   };
 }
 
-function complete({ file, code: edited, map }: InPlaceModule, component: object | undefined): RewrittenModule {
+export function printComponent(file: string, source: ComponentSource, analysed: readonly string[]): UnlinkedComponent {
+  const { functions, isCommonJs } = source;
+  const compiled = source.compiled.map((pure, index) => ({ name: pure.name, ...importOf(pure, index) }));
+  const own = functions.length === 0 ? "const $functions = {};" : `import { $functions } from ${JSON.stringify(file)};`;
+  const provided = ["...$functions", ...compiled.map(({ name, value }) => `"${name}": ${value}`)].join(", ");
+  const entry = [own, ...compiled.map(({ statement }) => statement), `$provide({ ${provided} });`].join("\n");
+  const texts = Object.fromEntries([...source.modules].map(([path, text]) => [resolve(path), text]));
+  texts[file] &&= `${texts[file]}\nexport const $functions = { ${functions.join(", ")} };`;
+  const imports = source.imports.map((each) => ({
+    ...each,
+    importer: resolve(each.importer),
+    file: resolve(each.file),
+    isRequire: isCommonJs,
+  }));
+  return { file, entry, texts, imports, analysed, isCommonJs };
+}
+
+function complete(
+  { file, code: edited, map }: InPlaceModule,
+  linked: LinkedComponent | undefined,
+  unlinked: UnlinkedComponent | undefined,
+): RewrittenModule {
+  const { component, imports = [] } = linked ?? {};
   const appended = `\nfunction ${COMPONENT_FUNCTION}() { return ${JSON.stringify(component)}; }\n`;
   const code = component === undefined ? edited : edited + appended;
   const compile = (isModule: boolean): string =>
@@ -110,12 +138,12 @@ function complete({ file, code: edited, map }: InPlaceModule, component: object 
       return `throw new SyntaxError(${JSON.stringify(firstMessageOf(error))});`;
     }
   };
-  return { code, map, javascript: { module: javascriptOf(true), commonjs: javascriptOf(false) } };
+  return { code, map, javascript: { module: javascriptOf(true), commonjs: javascriptOf(false) }, imports, unlinked };
 }
 
 function describeFailure(error: unknown, file: string): Diagnostic {
   return createDiagnostic("RVN278", "cannot link the pure functions of this module", startOfFile(file), {
-    scenario: [firstMessageOf(error)],
+    scenario: [error instanceof StatefulModuleError ? error.message : firstMessageOf(error)],
   });
 }
 

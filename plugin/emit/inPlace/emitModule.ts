@@ -6,8 +6,9 @@ import type { AheadProject } from "../../frontend/inPlace/application.ts";
 import { sliceOf } from "../../frontend/inPlace/checkPure.ts";
 import type { CompiledPure } from "../../frontend/inPlace/compiledPure.ts";
 import type { AheadHandler, InPlacePredictor } from "../../frontend/inPlace/readHandlers.ts";
+import type { ResolvedImport } from "../../loader/importsOfNode.ts";
 import { editModule, type ModuleUses } from "./editModule.ts";
-import { printSlice } from "./printSlice.ts";
+import { importsOfSlice, printSlice } from "./printSlice.ts";
 
 export interface InPlaceModule {
   readonly file: string;
@@ -24,6 +25,7 @@ export interface ComponentSource {
   readonly compiled: readonly CompiledPure[];
   /** The sliced modules, by absolute path. */
   readonly modules: ReadonlyMap<string, string>;
+  readonly imports: readonly ResolvedImport[];
   /** True if the application loads the packages of the module with `require`. */
   readonly isCommonJs: boolean;
 }
@@ -64,6 +66,7 @@ export function emitModule({ graph, open }: AheadProject, file: ts.SourceFile, u
   const isCommonJs = followsPackage
     ? emitsCommonJs(open.program.getCompilerOptions(), fileName.replace(/\/[^/]*$/, ""))
     : fileName.endsWith(".cts");
-  const modules = printSlice(sliceOf(graph, functions));
-  return { ...edited, component: { functions: functions.map(nameOf), compiled, modules, isCommonJs } };
+  const slice = sliceOf(graph, functions);
+  const [modules, imports] = [printSlice(slice), importsOfSlice(slice)];
+  return { ...edited, component: { functions: functions.map(nameOf), compiled, modules, imports, isCommonJs } };
 }

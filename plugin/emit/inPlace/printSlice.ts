@@ -2,16 +2,29 @@
 import MagicString from "magic-string";
 import { ts } from "ts-morph";
 import { hasLineBreak } from "../../loader/lines.ts";
+import type { ResolvedImport } from "../../loader/importsOfNode.ts";
 import { isCallee, nameOf } from "../../frontend/ahead/callGraph.ts";
 import { hasModifier, isDynamicImport, isErased, isStatic } from "../../frontend/desugar/nodes.ts";
 import { ownModuleOf, specifierAround } from "../../frontend/inPlace/foreignNames.ts";
 import { membersOf, ownerIn, type OwnedMember, type PureSlice } from "../../frontend/inPlace/slice.ts";
-import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { nodesIn } from "../../frontend/syntax/walk.ts";
 
-/** Returns the text of each module, by its absolute path. Their imports of each other name those paths. */
+/** Returns the text of each module, by its absolute path. */
 export function printSlice(slice: PureSlice): ReadonlyMap<string, string> {
   return new Map([...slice.files].map((file) => [file.fileName, `${printBlock(slice, file).trim()}\n`]));
+}
+
+/** Lists the imports among the modules, as TypeScript resolves them. */
+export function importsOfSlice({ files, graph }: PureSlice): readonly ResolvedImport[] {
+  const isImport = (node: ts.Node): node is ts.StringLiteralLike =>
+    ts.isStringLiteralLike(node) && (isSpecifier(node) || "moduleSpecifier" in node.parent);
+  return [...files].flatMap((importer) =>
+    [...nodesIn(importer)].filter(isImport).flatMap((specifier) => {
+      const module = ownModuleOf(graph, specifier);
+      if (module === undefined || !files.has(module)) return [];
+      return { importer: importer.fileName, specifier: specifier.text, file: module.fileName };
+    }),
+  );
 }
 
 function printBlock(slice: PureSlice, block: ts.SourceFile | ts.ModuleBlock): string {
@@ -58,7 +71,7 @@ function editPart(slice: PureSlice, part: ts.Node, code: MagicString): void {
   for (const node of nodesIn(part, isKept)) {
     if (slice.isRivenDecorator(node)) code.remove(node.getStart(), node.end);
     if (ts.isStringLiteralLike(node) && isSpecifier(node))
-      code.overwrite(node.getStart(), node.end, printSpecifier(slice, node));
+      code.overwrite(node.getStart(), node.end, JSON.stringify(node.text));
   }
 }
 
@@ -90,7 +103,7 @@ function printNamespace(slice: PureSlice, namespace: ts.ModuleDeclaration): stri
 
 function printImport(slice: PureSlice, statement: ts.ImportDeclaration): string {
   const { importClause: clause, attributes } = statement;
-  const specifier = printSpecifier(slice, specifierAround(statement));
+  const specifier = JSON.stringify(specifierAround(statement)?.text ?? "");
   const from = attributes === undefined ? specifier : `${specifier} ${attributes.getText()}`;
   if (clause === undefined) return `\nimport ${from};`;
   const bindings = [
@@ -107,7 +120,7 @@ function printExport(slice: PureSlice, statement: ts.ExportDeclaration): string 
   const list = statement.exportClause === undefined ? star : printBindings(slice, statement.exportClause);
   if (list === "") return "";
   if (specifier === undefined) return `\nexport ${list};`;
-  return `\nexport ${list} from ${printSpecifier(slice, specifier)};`;
+  return `\nexport ${list} from ${JSON.stringify(specifier.text)};`;
 }
 
 function printBindings(
@@ -120,12 +133,4 @@ function printBindings(
   const elements: readonly ts.Node[] = bindings.elements;
   const kept = elements.filter((element) => parts.has(element));
   return kept.length === 0 ? "" : `{ ${kept.map((element) => element.getText()).join(", ")} }`;
-}
-
-/** The linker must find the module that the analysis has read, whatever `paths` and conditions have led to it. */
-function printSpecifier({ graph }: PureSlice, specifier: ts.StringLiteralLike | undefined): string {
-  const module = specifier && ownModuleOf(graph, specifier);
-  if (specifier === undefined || module === undefined) return JSON.stringify(specifier?.text ?? "");
-  const path = relativePath(specifier.getSourceFile().fileName.replace(/\/[^/]*$/, ""), module.fileName);
-  return JSON.stringify(path.startsWith("../") ? path : `./${path}`);
 }

@@ -4,7 +4,8 @@ import { COMPONENT_FUNCTION } from "../../../../plugin/emit/inPlace/editModule.t
 import type { InPlaceModule } from "../../../../plugin/emit/inPlace/emitModule.ts";
 import { Pool } from "../../../../runtime/ahead/pool.ts";
 import { encodeOperands, type EncodedOperands, type PoolAnswer } from "../../../../runtime/ahead/workerProtocol.ts";
-import { linkComponent } from "../../../../tools/build/linkComponent.ts";
+import { linkComponent } from "../../../../plugin/link/linkComponent.ts";
+import { printComponent } from "../../../../tools/build/buildInPlace.ts";
 import { checkCases, type ApplicationCase, type CheckedCases } from "../../../support/applicationCases.ts";
 
 /** Each case computes "kept" from the operand "kept", and marks the code that no worker needs. */
@@ -114,7 +115,7 @@ it.each(Object.keys(SLICES))("extracts %s, and nothing else", async (name) => {
   const { file, component } = moduleOf(name);
   if (component === undefined) throw new Error("The module has no component.");
   expect([...component.modules.values()].join("\n")).not.toContain("UNNEEDED");
-  const linked = await linkComponent(file, component, undefined);
+  const linked = await linkComponent(printComponent(file, component, []));
   const placed = { ...linked.component, file, onFailure: () => undefined };
   const answer = await new Promise<PoolAnswer>((finish) =>
     pool.call(placed, "check", encodeOperands(["kept"]) as EncodedOperands, { patience: 300_000, finish }),

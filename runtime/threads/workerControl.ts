@@ -14,7 +14,7 @@ import { noteActivity } from "./activity.ts";
 import { Backlogs } from "./backlogs.ts";
 import { forwardOutput } from "./consoleOutput.ts";
 import { restoreShapes } from "./constructorArguments.ts";
-import { PureSampler } from "./pureAudit.ts";
+import { PureSampler } from "./pureSampler.ts";
 import { endReplay } from "./replayEnvironment.ts";
 import { cacheStacks } from "./stackCache.ts";
 import type { Answers, CommonData, WorkerCommand, WorkerReport, WorkerSetup } from "./workerProtocol.ts";

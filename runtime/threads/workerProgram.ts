@@ -126,7 +126,8 @@ async function prepareDirectory(request: Request, log: Log): Promise<TemporaryDi
   const sources = isSource ? undefined : findCurrentSources(build, first);
   // Compiled modules need a job only to search their sources again, and for predictors.
   const isOptional = !isSource && !isLinked;
-  if (isOptional && (sources === undefined || process.permission?.has("child") === false)) return undefined;
+  const maySpawn = !("permission" in process) || process.permission.has("child");
+  if (isOptional && (sources === undefined || !maySpawn)) return undefined;
   const cached = cacheFor(modules, [content, given?.parts, content === "service" && name, isLinked]);
   if (cached !== undefined && isCurrent(readManifest(cached))) return { path: cached, release() {} };
   if (isOptional && cached === undefined && describeRole(first)?.ahead === undefined) return undefined;

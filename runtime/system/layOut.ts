@@ -165,7 +165,7 @@ function deployRole({ roleClass, ids, configurations, isOpen }: Members, context
     const handler = `${name}.${message}`;
     const facts = [schema?.payloads, schema?.plan?.payloads].flatMap((all) => all?.[handler] ?? []);
     const holding = facts.filter((fact) => isAnalysed || fact !== "frozen");
-    return new MessageCodec(holding, schema?.plan?.comparedColumns?.[handler]);
+    return configured(new MessageCodec(holding, schema?.plan?.comparedColumns?.[handler]), context);
   };
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
@@ -247,7 +247,11 @@ function deployHandlers(
   return new Map(handlers.map((handler) => [handler.name, handler]));
 }
 
-function deployStages(role: string, routes: RoleRoutes, { schema, validation }: Context): DeployedRole["stages"] {
+function deployStages(
+  role: string,
+  routes: RoleRoutes,
+  { schema, validation, rewritten }: Context,
+): DeployedRole["stages"] {
   const stages = Object.entries(roleSchemaOf(schema, role)?.stages ?? {}).map(([name, parameters]) => {
     const { pack, spread } = argumentListOf(parameters.map((parameter) => parameter.name));
     const list = spread((...values) => values);
@@ -258,7 +262,7 @@ function deployStages(role: string, routes: RoleRoutes, { schema, validation }: 
       pack,
       unpack: (payload) => list.call(stage, payload) as unknown[],
       findProblem: (validation ?? fail("This program links no validator.")).checkArgumentsOf(parameters, schema),
-      codec: new MessageCodec([]),
+      codec: configured(new MessageCodec([]), { rewritten }),
     };
     return [name, stage] as const;
   });
@@ -293,8 +297,14 @@ function deployAsk(
     threadRules: { ...rules, attaches: true },
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,
     isOfPort: roleSchemaOf(schema, role)?.isPort === true,
-    codec: new MessageCodec([]),
+    codec: configured(new MessageCodec([]), { rewritten }),
   };
+}
+
+/** A hosted service on threads stands for its plain class, so its copies must be more exact than a cluster's. */
+function configured(codec: MessageCodec, { rewritten }: Pick<Context, "rewritten">): MessageCodec {
+  codec.keepsPrototypes = rewritten?.packing?.isHosted === true;
+  return codec;
 }
 
 /** Only the constructor knows the periods of its timers. */

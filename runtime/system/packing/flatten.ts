@@ -1,7 +1,15 @@
 /** Turns a graph of objects into its items; see items.ts. */
 import { types } from "node:util";
 import { describeFault, joinPath, PayloadError, printKey } from "../../wire/codec/payloadError.ts";
-import { admitsRecord, classOf, hasToJson, isObject, isRawJson, kindOf } from "../../wire/codec/plainData.ts";
+import {
+  admitsRecord,
+  classOf,
+  hasToJson,
+  isObject,
+  isRawJson,
+  kindOf,
+  lacksPrototype,
+} from "../../wire/codec/plainData.ts";
 import { hasNamedProperties, hasTraps, isLeaf, isMatch } from "../../wire/codec/treeWalk.ts";
 import { BUILT_IN_VALUES, findBuiltIn } from "./builtInValues.ts";
 import { isError, partsOfError, type ErrorProperty, type ErrorRules } from "./errorParts.ts";
@@ -86,7 +94,7 @@ class Flattening {
     if (mode === "refuse" && !isHosted && hasTraps(object))
       throw new PayloadError(`${pathOf(holder, step)} is a Proxy or a module. Pass its data, as { ...object } does.`);
     if (prototype === Object.prototype) return begin(RECORD, 0);
-    if (prototype === null && !isRawJson(object)) return begin(WITHOUT_PROTOTYPE, 0);
+    if (lacksPrototype(object) && !isRawJson(object)) return begin(WITHOUT_PROTOTYPE, 0);
     if (isError(object)) {
       const { classIndex, operands, properties } = partsOfError(object, this.#rules);
       if (operands !== undefined) return begin(CONSTRUCTED, properties, classIndex, this.#itemsOf(operands));

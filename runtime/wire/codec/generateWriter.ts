@@ -19,7 +19,7 @@ import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, headOf, TRUE, UNDEFINE
 import { isFlat, type PayloadLayout, type LeafKind } from "./layout.ts";
 import { OMITTED } from "./outline.ts";
 import { out, reserveItem } from "./output.ts";
-import { hasGetter, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
+import { hasGetter, isMarked, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
 import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
 import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
 import { isLeaf } from "./treeWalk.ts";
@@ -77,7 +77,11 @@ function writeUnknownName(position: number, name: string): number {
 
 /** Tests for a record that may be sent, but is not a literal of this realm. */
 function isOtherRecord(value: object): boolean {
-  return kindOf(value) === "record" && (out.tree?.isRecord(value) ?? admitsRecord(value, out.rules.admits));
+  return (
+    kindOf(value) === "record" &&
+    !isMarked(value) &&
+    (out.tree?.isRecord(value) ?? admitsRecord(value, out.rules.admits))
+  );
 }
 
 /** Writes the head of a record into the one byte that was left for it at `offset`, and returns the record's end. */

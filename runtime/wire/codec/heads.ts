@@ -23,6 +23,8 @@ export const TAG_SET = 258;
 export const TAG_MAP = 259;
 /** The tag of an array of bytes in RFC 8746. A `Uint8Array` needs none, so it marks a `Buffer`. */
 export const TAG_BUFFER = 64;
+/** Marks a record without a prototype. Only the threads of a hosted service exchange it, and no log holds it. */
+export const TAG_WITHOUT_PROTOTYPE = 0xfff3;
 
 /** Returns the shortest head for an argument below 2^32. */
 export function headOf(major: number, argument: number): readonly number[] {

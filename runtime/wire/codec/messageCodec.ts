@@ -48,6 +48,8 @@ export class MessageCodec {
   checks: TypeChecks = NO_CHECKS;
   /** True if the latest call of either method has shown that its payload passes them, and every other test of input. */
   isProven = false;
+  /** A record without a prototype arrives as one. Elsewhere than in a hosted service on threads, it gains `Object`'s. */
+  keepsPrototypes = false;
   /** For `Packing`: the number of further payloads that it tests before it writes them. */
   doubts = 0;
   /** See `InspectionBudget`. Only what the generated code does not expect uses it up. */
@@ -156,7 +158,7 @@ export class MessageCodec {
    * @param headroom The number of levels by which the payload must stay below the nesting limit.
    */
   readUntrusted(encoded: Encoded, headroom: number, mayFreeze = true): unknown {
-    configure(headroom, true, mayFreeze && !this.isWritable);
+    configure(headroom, true, mayFreeze && !this.isWritable, this.keepsPrototypes);
     return this.#decode((this.#code.readChecked ??= generateReader(this.#learner.layout, this.checks)), encoded, true);
   }
 
@@ -167,6 +169,7 @@ export class MessageCodec {
   #encode(writer: PayloadWriter, value: unknown, rules: PayloadRules, tree?: TreeWalk): Encoded {
     const start = begin(rules);
     if (tree !== undefined) out.tree = tree;
+    out.keepsPrototypes = this.keepsPrototypes;
     let encoded: Encoded;
     try {
       const end = writer(anticipate(start, this.#lastSize), value);
@@ -176,6 +179,7 @@ export class MessageCodec {
       throw tree === undefined ? explained(error, value) : error;
     } finally {
       out.tree = undefined;
+      out.keepsPrototypes = false;
       out.isBusy = false;
     }
     this.#lastSize = encoded.end - encoded.start;

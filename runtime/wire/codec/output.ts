@@ -40,6 +40,8 @@ class Output {
   attachments: AttachmentList | undefined;
   /** Present while a writer runs that must refuse all but a tree. */
   tree: TreeWalk | undefined;
+  /** See `MessageCodec.keepsPrototypes`. */
+  keepsPrototypes = false;
   /** See outline.ts. The caller that has asked for it takes it from here. */
   outline: unknown;
   isOutlineComplete = false;

@@ -14,6 +14,7 @@ import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingK
 import { dateOfSeconds, freezeDate, TAG_DATE } from "./dates.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { ARRAY, BYTES, FALSE, FLOAT, NULL, RECORD, TAG_BUFFER, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
+import { TAG_WITHOUT_PROTOTYPE } from "./heads.ts";
 import { DEEP_NESTING, MAX_NESTING } from "./plainData.ts";
 import {
   from,
@@ -54,12 +55,12 @@ export function decodeUntrusted(bytes: Uint8Array): unknown {
 
 /** Decodes a payload into a fresh, writable value. It may be called between the items of another payload. */
 export function decodeWritable(bytes: Uint8Array): unknown {
-  const { source, position, end, headroom, isUntrusted, freezes } = from;
+  const { source, position, end, headroom, isUntrusted, freezes, keepsPrototypes } = from;
   try {
     return decodeWhole(bytes, false, false);
   } finally {
     seek(source, position, end);
-    configure(headroom, isUntrusted, freezes);
+    configure(headroom, isUntrusted, freezes, keepsPrototypes);
   }
 }
 
@@ -70,7 +71,8 @@ function decodeWhole(bytes: Uint8Array, isUntrusted: boolean, freezes: boolean):
 }
 
 /** Sets the rules for the next payload. */
-export function configure(headroom: number, isUntrusted: boolean, freezes: boolean): void {
+export function configure(headroom: number, isUntrusted: boolean, freezes: boolean, keepsPrototypes = false): void {
+  from.keepsPrototypes = keepsPrototypes;
   from.headroom = headroom;
   from.depth = headroom;
   from.isUntrusted = isUntrusted;
@@ -233,6 +235,11 @@ function readTagged(tag: number, depth: number): unknown {
       return readBuffer();
     case TAG_DATE:
       return readDate();
+    case TAG_WITHOUT_PROTOTYPE:
+      if (from.isUntrusted && !from.keepsPrototypes) throw malformed(`unknown tag ${String(tag)}`);
+      return finished(
+        readProperties(Object.create(null) as Record<string, unknown>, readHeadOf(RECORD), depth, readValue),
+      );
     default:
       return isAttachmentTag(tag) ? readAttached(tag) : readTypedArray(tag);
   }

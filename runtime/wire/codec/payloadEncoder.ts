@@ -12,10 +12,19 @@ import { bytesOf, type Encoded } from "./block.ts";
 import { LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { isDate } from "./dates.ts";
 import { ARRAY, FALSE, NULL, ONE_BYTE_HEAD, RECORD, TAG, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
+import { TAG_WITHOUT_PROTOTYPE } from "./heads.ts";
 import { begin, discard, finish, out, reserve, reserveItem } from "./output.ts";
 import { explainRefusal } from "./payloadError.ts";
 import { STORED, UNRESTRICTED } from "./payloadRules.ts";
-import { admitsRecord, declaredProperty, DEEP_NESTING, kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
+import {
+  admitsRecord,
+  declaredProperty,
+  DEEP_NESTING,
+  kindOf,
+  lacksPrototype,
+  MAX_NESTING,
+  VIEWED,
+} from "./plainData.ts";
 import { holdsNaN, typedArrayTag } from "./typedArrays.ts";
 import {
   writeBigint,
@@ -161,7 +170,12 @@ function writeObject(position: number, value: object, depth: number): number {
   switch (kindOf(value)) {
     case "record":
       if (!admitsRecord(value, out.rules.admits)) throw REFUSED;
-      return writeRecord(position, value as Readonly<Record<string, unknown>>, depth, writeValue);
+      return writeRecord(
+        isMarked(value) ? writeHead(position, TAG, TAG_WITHOUT_PROTOTYPE) : position,
+        value as Readonly<Record<string, unknown>>,
+        depth,
+        writeValue,
+      );
     case "bytes":
       return writeByteArray(position, value as Uint8Array);
     case "array":
@@ -173,6 +187,11 @@ function writeObject(position: number, value: object, depth: number): number {
     case "other":
       return isDate(value) ? writeDate(position, value) : writeTypedArray(position, value);
   }
+}
+
+/** Tests whether a record needs the tag for a missing prototype. */
+export function isMarked(record: object): boolean {
+  return out.keepsPrototypes && lacksPrototype(record);
 }
 
 function writeTypedArray(position: number, value: object): number {

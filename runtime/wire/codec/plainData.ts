@@ -130,6 +130,15 @@ export function classOf(record: object): object | undefined {
   return prototype === Object.prototype || prototype === null || rootDistance(prototype) === 0 ? undefined : prototype;
 }
 
+/** Tests for a record that inherits nothing. Some parsers put an empty object before `null`, which V8 runs faster. */
+export function lacksPrototype(record: object): boolean {
+  const prototype = Object.getPrototypeOf(record) as object | null;
+  return (
+    prototype === null ||
+    (!("toString" in prototype) && Reflect.ownKeys(prototype).length === 0 && rootDistance(prototype) === 0)
+  );
+}
+
 export function classNameOf(prototype: object): string {
   return prototype.constructor.name;
 }

@@ -31,6 +31,8 @@ class Input {
   /** The levels around the running generated code, which counts further ones from zero. */
   depth = 0;
   isUntrusted = false;
+  /** See `MessageCodec.keepsPrototypes`. It matters only for untrusted bytes. */
+  keepsPrototypes = false;
   freezes = true;
   /** The payload holds NaN or an invalid date, or is deeply nested. */
   isUnusual = false;

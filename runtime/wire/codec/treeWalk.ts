@@ -9,7 +9,7 @@
  */
 import { isModuleNamespaceObject, isProxy } from "node:util/types";
 import { isDate } from "./dates.ts";
-import { classOf, DEEP_NESTING, isObject, kindOf } from "./plainData.ts";
+import { classOf, DEEP_NESTING, isObject, kindOf, lacksPrototype } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
 
 export interface TreeRules {
@@ -70,7 +70,7 @@ export class TreeWalk {
   /** Tests an object of the kind `record`. */
   isRecord(object: object): boolean {
     if (classOf(object) !== undefined) return this.#rules.becomesRecord(object);
-    return Reflect.getPrototypeOf(object) !== null;
+    return !lacksPrototype(object);
   }
 
   isTree(value: unknown, depth = 0): boolean {

@@ -266,3 +266,8 @@ it("finds the class of an error within a member of its package", () => {
   const own = new Packing([[{ default: { errors: { Known } } }, "errors.Known"]]);
   expect(own.unpack(own.pack(new Known()))).toBeInstanceOf(Known);
 });
+
+it.each([undefined, { page: "1" }])("gives no prototype to a dictionary that inherits nothing, after %j", (usual) => {
+  const query = Object.assign(Object.create(Object.create(null) as object) as object, { page: "2" });
+  expect("constructor" in (channelAfter(usual)(query) as object)).toBe(false);
+});

@@ -8,6 +8,7 @@ import { NodeReference } from "../../../system/references.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "../../../wire/address.ts";
 import type { BorrowingHost, CoordinationContext, Participant } from "../../../host/interfaces/participant.ts";
 import type { InstanceEvent } from "../../../host/interfaces/instanceEvent.ts";
+import { forLog } from "../../../wire/codec/copyPayload.ts";
 import { decodePayload } from "../../../wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";
 import type { Loan } from "../loans/loanRound.ts";
@@ -253,10 +254,8 @@ export class CoordinatorParticipant implements Participant {
     const clock = readsClock ? this.#context.readClock() : undefined;
     const input = { ...decided, clock };
     if (this.own.length > 0) {
-      this.#written.add(
-        round,
-        clock === undefined ? [handler, from.role, from.id, payload] : [handler, from.role, from.id, payload, clock],
-      );
+      const written = [handler, from.role, from.id, forLog(payload)] as const;
+      this.#written.add(round, clock === undefined ? [...written] : [...written, clock]);
     }
     this.#context.onDecided();
     this.#commit({ round, input });

@@ -223,3 +223,11 @@ describe("learning", () => {
     expect(isGeneratedFor(codec, rows[0])).toBe(true);
   });
 });
+
+it("takes a record without a prototype only from a client of a hosted service on threads", () => {
+  const [own, other] = [Object.assign(new MessageCodec(), { keepsPrototypes: true }), new MessageCodec()];
+  const record = Object.create(null) as object;
+  expect(Reflect.getPrototypeOf(own.readUntrusted(own.write(record, UNRESTRICTED), 0) as object)).toBeNull();
+  expect(() => other.readUntrusted(own.write(record, UNRESTRICTED), 0)).toThrow("unknown tag");
+  expect(Reflect.getPrototypeOf(other.read(other.write(record, UNRESTRICTED)) as object)).not.toBeNull();
+});

@@ -165,7 +165,7 @@ function deployRole({ roleClass, ids, configurations, isOpen }: Members, context
     const handler = `${name}.${message}`;
     const facts = [schema?.payloads, schema?.plan?.payloads].flatMap((all) => all?.[handler] ?? []);
     const holding = facts.filter((fact) => isAnalysed || fact !== "frozen");
-    return configured(new MessageCodec(holding, schema?.plan?.comparedColumns?.[handler]), context);
+    return configured(new MessageCodec(holding, schema?.plan?.comparedColumns?.[handler]), context, !external);
   };
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
@@ -297,13 +297,18 @@ function deployAsk(
     threadRules: { ...rules, attaches: true },
     hides: isOfApplication && schema?.inputClasses !== undefined ? mayHide : tests.hides,
     isOfPort: roleSchemaOf(schema, role)?.isPort === true,
-    codec: configured(new MessageCodec([]), { rewritten }),
+    codec: configured(new MessageCodec([]), { rewritten }, isOfApplication),
   };
 }
 
 /** A hosted service on threads stands for its plain class, so its copies must be more exact than a cluster's. */
-function configured(codec: MessageCodec, { rewritten }: Pick<Context, "rewritten">): MessageCodec {
+function configured(
+  codec: MessageCodec,
+  { rewritten }: Pick<Context, "rewritten">,
+  isFromApplication = false,
+): MessageCodec {
   codec.keepsPrototypes = rewritten?.packing?.isHosted === true;
+  codec.inspects = codec.keepsPrototypes && isFromApplication;
   return codec;
 }
 

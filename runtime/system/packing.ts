@@ -58,7 +58,7 @@ export class Packing {
     this.#exports = new SharedExports(classes);
     this.#tests = classTestsOf(schema);
     this.#sent = this.#treeRules(this.#exports.constants, this.#tests.isPlain);
-    this.#received = this.#treeRules(undefined, this.#tests.isInput);
+    this.#received = { ...this.#treeRules(undefined, this.#tests.isInput), isReceived: true };
     this.#inspectsAll = namesArrays;
   }
 

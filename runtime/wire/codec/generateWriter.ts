@@ -13,6 +13,7 @@
  * It first gathers the properties of nested records, so that it can compare them with those of the previous payload.
  * It reads each property once, so a getter cannot show the checks another value than the one that is sent.
  */
+import { isProxy } from "node:util/types";
 import type { Encoded } from "./block.ts";
 import { isDate } from "./dates.ts";
 import { encodedName, FALSE, NULL, ONE_BYTE_HEAD, RECORD, headOf, TRUE, UNDEFINED } from "./heads.ts";
@@ -20,9 +21,9 @@ import { isFlat, type PayloadLayout, type LeafKind } from "./layout.ts";
 import { OMITTED } from "./outline.ts";
 import { out, reserveItem } from "./output.ts";
 import { hasGetter, isMarked, REFUSED, writeArrayHead, writeMap, writeRecord, writeValue } from "./payloadEncoder.ts";
-import { admitsRecord, kindOf, VIEWED } from "./plainData.ts";
+import { admitsRecord, isObject, kindOf, VIEWED } from "./plainData.ts";
 import { check, firstOf, lines, GeneratedProgram, recursionBranch, type Branch } from "./program.ts";
-import { isLeaf } from "./treeWalk.ts";
+import { hidesData, isLeaf } from "./treeWalk.ts";
 import { NO_CHECKS, type TypeChecks } from "./typeChecks.ts";
 import { writeByteArray, writeDate, writeHead, writeName, writeNumber, writeText } from "./writeLeaves.ts";
 
@@ -84,6 +85,11 @@ function isOtherRecord(value: object): boolean {
   );
 }
 
+function firstHidesData(array: readonly unknown[]): boolean {
+  const first = array.at(0);
+  return isObject(first) && hidesData(first);
+}
+
 /** Writes the head of a record into the one byte that was left for it at `offset`, and returns the record's end. */
 function closeRecord(position: number, offset: number, size: number): number {
   if (size < ONE_BYTE_HEAD) {
@@ -100,6 +106,7 @@ function closeRecord(position: number, offset: number, size: number): number {
 
 const SCOPE = {
   ...{ out, reserveItem, closeRecord, hasGetter, isDate, isLeaf, isOtherRecord, kindOf, OMITTED, REFUSED, VIEWED },
+  ...{ firstHidesData, hidesData, isProxy },
   ...{ writeArrayHead, writeMap, writeRecord, writeUnexpected, writeUnknownName },
   ...{ writeByteArray, writeDate, writeNumber, writeText },
   ...{ Array, Buffer, Date, Math, Object, Uint8Array },
@@ -124,6 +131,7 @@ interface Code {
 class WriterGenerator {
   readonly #program: GeneratedProgram;
   readonly #needsTree: boolean;
+  #isInCollection = false;
 
   constructor(program: GeneratedProgram, needsTree: boolean) {
     this.#program = program;
@@ -144,7 +152,7 @@ class WriterGenerator {
     if (record?.form !== "fixed")
       return { gather: "", write: firstOf(branches, otherwise), leaves: [value], outline: ofLeaf };
     const isRecord = this.#program.name("isRecord");
-    const { gather, write, leaves, outline } = this.#fixedRecord(record.fields, checks, value, isRecord, depth);
+    const { gather, write, leaves, outline } = this.#fixedRecord(record.fields, checks, value, isRecord, depth, isRoot);
     const ofRecord: Branch = [isRecord, write];
     return {
       gather,
@@ -167,6 +175,7 @@ class WriterGenerator {
     record: string,
     isRecord: string,
     depth: number,
+    isRoot: boolean,
   ): Code {
     const fields = [...layouts].map(([name, layout]) => ({
       name,
@@ -182,7 +191,7 @@ class WriterGenerator {
     });
     return {
       gather: lines(
-        `const ${isRecord} = ${this.#shapeTest([...layouts.keys()])}(${record});`,
+        `const ${isRecord} = ${this.#shapeTest([...layouts.keys()], isRoot)}(${record});`,
         `let ${fields.map(({ value }) => value).join(", ")};`,
         `if (${isRecord}) {`,
         ...fields.map(({ name, value }) => `${value} = ${record}[${JSON.stringify(name)}];`),
@@ -196,7 +205,7 @@ class WriterGenerator {
   }
 
   /** Defines a test for a record with exactly these properties. V8 runs such a loop without a lookup or an allocation. */
-  #shapeTest(names: readonly string[]): string {
+  #shapeTest(names: readonly string[], isRoot: boolean): string {
     const list = this.#program.define("names", JSON.stringify(names));
     const count = String(names.length);
     const body = lines(
@@ -204,9 +213,15 @@ class WriterGenerator {
       "let index = 0;",
       "for (const name in value)",
       `if (index === ${count} || name !== ${list}[index++] || !hasOwn.call(value, name)) return false;`,
+      isRoot ? "" : `if (${this.#hides(`value, ${count}`)}) return false;`,
       `return index === ${count} && !(out.rules.isStored && hasGetter(value, ${list}));`,
     );
     return this.#program.define("hasShape", `(value) => {\n${body}\n}`);
+  }
+
+  /** A test of each element would add half to the time for a list, so only the first stands for those that look like it. */
+  #hides(operands: string): string {
+    return this.#isInCollection ? "false" : `(out.inspects && hidesData(${operands}))`;
   }
 
   #collectionBranches(
@@ -217,21 +232,28 @@ class WriterGenerator {
   ): Branch[] {
     const branches: Branch[] = [];
     if (elements !== undefined) {
-      const isArray = `Array.isArray(${value}) && ${value}[VIEWED] === undefined && Object.getPrototypeOf(${value}) === Array.prototype`;
+      const ofFirst = elements.record === undefined ? "" : ` && !(out.inspects && firstHidesData(${value}))`;
+      const isArray = `Array.isArray(${value}) && ${value}[VIEWED] === undefined && Object.getPrototypeOf(${value}) === Array.prototype${ofFirst}`;
       branches.push([
         this.#needsTree ? `${isArray} && !("groups" in ${value})` : isArray,
         `p = ${this.#array(elements, checks, depth)}(p, ${value});`,
       ]);
     }
     if (record?.form === "optional")
-      branches.push([isRecordTest(value), `p = ${this.#optionalRecord(record.fields, checks, depth)}(p, ${value});`]);
+      branches.push([
+        `${isRecordTest(value)} && !${this.#hides(value)}`,
+        `p = ${this.#optionalRecord(record.fields, checks, depth)}(p, ${value});`,
+      ]);
     const entries = (kind: "dictionary" | "map", writer: string, layout: PayloadLayout): string => {
       const { test, parts } = checks.ofCollection(kind);
       const write = this.#program.define("writeEntry", this.#writerOf(layout, parts, depth + 1));
       return lines(`p = ${writer}(p, ${value}, out.depth + ${String(depth)}, ${write});`, check("out", test));
     };
     if (record?.form === "dictionary")
-      branches.push([isRecordTest(value), entries("dictionary", "writeRecord", record.values)]);
+      branches.push([
+        `${isRecordTest(value)} && !(out.inspects && isProxy(${value}))`,
+        entries("dictionary", "writeRecord", record.values),
+      ]);
     if (mapValues !== undefined)
       branches.push([`${isObjectTest(value)} && kindOf(${value}) === "map"`, entries("map", "writeMap", mapValues)]);
     const visiting = branches.map((branch) => this.#visiting(value, branch));
@@ -247,7 +269,10 @@ class WriterGenerator {
 
   /** Returns the statements that write and check the variable `value`. */
   #statements(layout: PayloadLayout, checks: TypeChecks, depth: number): string {
+    const wasInCollection = this.#isInCollection;
+    this.#isInCollection = true;
     const { gather, write } = this.codeOf(layout, checks, "value", depth);
+    this.#isInCollection = wasInCollection;
     return lines(gather, RESERVE, write, check("out", checks.ofValue("value")));
   }
 

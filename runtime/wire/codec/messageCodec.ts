@@ -50,6 +50,8 @@ export class MessageCodec {
   isProven = false;
   /** A record without a prototype arrives as one. Elsewhere than in a hosted service on threads, it gains `Object`'s. */
   keepsPrototypes = false;
+  /** A record that would lose data is refused, because the application sends it to a hosted service on threads. */
+  inspects = false;
   /** For `Packing`: the number of further payloads that it tests before it writes them. */
   doubts = 0;
   /** See `InspectionBudget`. Only what the generated code does not expect uses it up. */
@@ -170,6 +172,7 @@ export class MessageCodec {
     const start = begin(rules);
     if (tree !== undefined) out.tree = tree;
     out.keepsPrototypes = this.keepsPrototypes;
+    out.inspects = tree?.isReceived ?? this.inspects;
     let encoded: Encoded;
     try {
       const end = writer(anticipate(start, this.#lastSize), value);
@@ -179,7 +182,7 @@ export class MessageCodec {
       throw tree === undefined ? explained(error, value) : error;
     } finally {
       out.tree = undefined;
-      out.keepsPrototypes = false;
+      out.keepsPrototypes = out.inspects = false;
       out.isBusy = false;
     }
     this.#lastSize = encoded.end - encoded.start;

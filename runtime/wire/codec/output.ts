@@ -42,6 +42,8 @@ class Output {
   tree: TreeWalk | undefined;
   /** See `MessageCodec.keepsPrototypes`. */
   keepsPrototypes = false;
+  /** The writers test each record with `hidesData`. */
+  inspects = false;
   /** See outline.ts. The caller that has asked for it takes it from here. */
   outline: unknown;
   isOutlineComplete = false;

@@ -8,13 +8,14 @@
  *     store.put({ key: "a", tags: new Set(["x"]) }); // encoded at this statement, so later changes are not sent
  *     store.put({ key: "a", done: () => {} });       // throws a `PayloadError`, because a function is not data
  */
+import { isProxy } from "node:util/types";
 import { bytesOf, type Encoded } from "./block.ts";
 import { LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
 import { isDate } from "./dates.ts";
 import { ARRAY, FALSE, NULL, ONE_BYTE_HEAD, RECORD, TAG, TAG_MAP, TAG_SET, TRUE, UNDEFINED } from "./heads.ts";
 import { TAG_WITHOUT_PROTOTYPE } from "./heads.ts";
 import { begin, discard, finish, out, reserve, reserveItem } from "./output.ts";
-import { explainRefusal } from "./payloadError.ts";
+import { explainRefusal, PayloadError } from "./payloadError.ts";
 import { STORED, UNRESTRICTED } from "./payloadRules.ts";
 import {
   admitsRecord,
@@ -25,6 +26,7 @@ import {
   MAX_NESTING,
   VIEWED,
 } from "./plainData.ts";
+import { hidesData } from "./treeWalk.ts";
 import { holdsNaN, typedArrayTag } from "./typedArrays.ts";
 import {
   writeBigint,
@@ -165,6 +167,7 @@ function writeObject(position: number, value: object, depth: number): number {
     if (depth >= MAX_NESTING) throw REFUSED;
     out.isUnusual = true;
   }
+  if (out.inspects && out.tree === undefined && kindOf(value) === "record") requireVisible(value);
   if (Object.getPrototypeOf(value) === Object.prototype)
     return writeRecord(position, value as Readonly<Record<string, unknown>>, depth, writeValue);
   switch (kindOf(value)) {
@@ -187,6 +190,20 @@ function writeObject(position: number, value: object, depth: number): number {
     case "other":
       return isDate(value) ? writeDate(position, value) : writeTypedArray(position, value);
   }
+}
+
+/** A hidden method is harmless, because a call of it fails. */
+function requireVisible(record: object): void {
+  if (isProxy(record))
+    throw new PayloadError(
+      "payload holds a Proxy, whose copy would lack its traps. Pass its data, as { ...object } does.",
+    );
+  if (!hidesData(record)) return;
+  for (const [name, { enumerable, value }] of Object.entries(Object.getOwnPropertyDescriptors(record)))
+    if (enumerable !== true && typeof value !== "function")
+      throw new PayloadError(
+        `payload holds the property ${name}, which is not enumerable. Pass an object literal, with or without it.`,
+      );
 }
 
 /** Tests whether a record needs the tag for a missing prototype. */

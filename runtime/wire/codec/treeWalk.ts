@@ -17,6 +17,8 @@ export interface TreeRules {
   readonly constants: ReadonlyMap<object, unknown> | undefined;
   /** Tests whether an instance of a class without methods may become a record. */
   becomesRecord(instance: object): boolean;
+  /** The application is the sender, whose code no proof has read, so each record is tested with {@link hidesData}. */
+  readonly isReceived?: boolean;
 }
 
 /** The number of further properties and elements among which walks may look for hidden ones, which takes longer than encoding. */
@@ -61,6 +63,10 @@ export class TreeWalk {
     else if (first.includes(object)) return false;
     else if (first.push(object) === FEW_OBJECTS) this.#all = new Set(first);
     return true;
+  }
+
+  get isReceived(): boolean {
+    return this.#rules.isReceived === true;
   }
 
   restarted(): TreeWalk {
@@ -108,6 +114,7 @@ export class TreeWalk {
       if (!this.isTree(record[name as keyof object], depth)) return false;
       size++;
     }
+    if (this.isReceived && hidesData(record, size)) return false;
     return !(this.#inspects(size) && (hasTraps(record) || hasHiddenProperties(record)));
   }
 
@@ -149,6 +156,11 @@ export function hasNamedProperties(dense: readonly unknown[]): boolean {
 /** Tests for an object that looks like a record, but computes its properties. */
 export function hasTraps(object: object): boolean {
   return isProxy(object) || isModuleNamespaceObject(object);
+}
+
+/** Tests whether code may read more from a record than its enumerable properties. That takes about 30 nanoseconds. */
+export function hidesData(record: object, size = Object.keys(record).length): boolean {
+  return isProxy(record) || Object.getOwnPropertyNames(record).length > size;
 }
 
 /** Tests for what `for … in` does not show: a symbol, an accessor, or a property that is not enumerable. */

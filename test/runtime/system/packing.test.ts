@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import * as fc from "fast-check";
 import { Packing } from "../../../runtime/system/packing.ts";
 import { MessageCodec } from "../../../runtime/wire/codec/messageCodec.ts";
@@ -21,12 +22,12 @@ const packing = createPacking();
 const copyOf = <T>(value: T, unknown?: "flatten"): T => packing.unpack(packing.pack(value, unknown)) as T;
 
 /** Copies values as the replies of one method are, which may first have sent many like `usual`. */
-function channelAfter(usual?: unknown): (value: unknown) => unknown {
+function channelAfter(usual?: unknown, isReceived = false): (value: unknown) => unknown {
   const [own, codec] = [createPacking(), new MessageCodec([])];
   const send = (value: unknown): unknown => {
     codec.doubts = 0;
     const encoded =
-      own.writeTree(codec, { value }, UNRESTRICTED, false) ?? codec.write(own.pack({ value }), UNRESTRICTED);
+      own.writeTree(codec, { value }, UNRESTRICTED, isReceived) ?? codec.write(own.pack({ value }), UNRESTRICTED);
     return (own.restore(codec.read(encoded)) as { value: unknown }).value;
   };
   if (usual !== undefined) for (let count = 0; count < 1000; count++) send(usual);
@@ -270,4 +271,37 @@ it("finds the class of an error within a member of its package", () => {
 it.each([undefined, { page: "1" }])("gives no prototype to a dictionary that inherits nothing, after %j", (usual) => {
   const query = Object.assign(Object.create(Object.create(null) as object) as object, { page: "2" });
   expect("constructor" in (channelAfter(usual)(query) as object)).toBe(false);
+});
+
+describe("an argument that looks like a thousand earlier ones", () => {
+  const user = (): object => ({ name: "ada" });
+  const banned = (): object => Object.defineProperty(user(), "isBanned", { value: true });
+  const places: readonly ((record: object) => unknown)[] = [
+    (record) => record,
+    (record) => ({ session: { record } }),
+    (record) => [record],
+  ];
+
+  it.each(places)("keeps a property that is not enumerable: %#", (place) => {
+    const copy = channelAfter(place(user()), true)(place(banned()));
+    expect(inspect(copy, { showHidden: true })).toContain("[isBanned]: true");
+  });
+
+  it.each(places)("is refused if it is a Proxy: %#", (place) => {
+    const send = channelAfter(place(user()), true);
+    expect(() => send(place(new Proxy(user(), {})))).toThrow("is a Proxy");
+  });
+
+  it("is refused if it is a dictionary with defaults", () => {
+    const limits = { größe: 1 };
+    const send = channelAfter(
+      [limits, limits].map((record) => ({ ...record })),
+      true,
+    );
+    const withDefault = new Proxy(
+      { ...limits },
+      { get: (own, key) => Reflect.get(own, key) ?? (key === "bob" ? 5 : undefined) },
+    );
+    expect(() => send([limits, withDefault])).toThrow("value[1] is a Proxy");
+  });
 });

@@ -1,4 +1,4 @@
-/** Passes records without a prototype to a hosted service. */
+/** Passes records that are more or less than object literals to a hosted service. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { service, stop, type RunningService } from "riven/runtime";
@@ -31,7 +31,15 @@ it("keeps it in the replies of a handle and of a port", async () => {
   expect(await words.fetch("a", WORD, () => Promise.resolve(bare()))).toEqual(["undefined", "undefined"]);
 });
 
-it("keeps it in methods that span keys, and across a restart, but writes no tag to the log", async () => {
+it.each([
+  ["is not enumerable", Object.defineProperty({ the: 1 }, "end", { value: 2 })],
+  ["holds a Proxy", new Proxy({ the: 1 }, {})],
+])("rejects an argument or a reply whose copy would lack data: %s", async (message, counts) => {
+  await expect(words.put("a", { counts }, "end")).rejects.toThrow(message);
+  await expect(words.fetch("a", "end", () => Promise.resolve(counts))).rejects.toThrow(message);
+});
+
+it("keeps a missing prototype in methods that span keys, and across a restart, but writes no tag to the log", async () => {
   expect(await words.share("b", "c", bare(), WORD)).toBe("undefined");
   await words.annotate(bare(), WORD);
   await stop(words);

@@ -24,6 +24,8 @@ export interface PlainService<Value = unknown> {
   readonly drawnKeys?: readonly OwnedKey[];
   /** A call reads the clock, which the application must therefore not replace. */
   readonly readsClock?: true;
+  /** The same holds for `Math.random`. */
+  readonly readsRandom?: true;
   /** The exports that the code of keys names. */
   readonly keyImports?: { readonly [id: string]: Value };
   /** Those of the constructor. */
@@ -49,6 +51,8 @@ export interface PlainService<Value = unknown> {
   readonly classes: readonly Value[];
   /** A type in its signatures gives an array further properties. */
   readonly namesArrays?: true;
+  /** The code asks for the class of a received object, so no instance may arrive as a record. */
+  readonly readsClasses?: true;
   /** Says which other instances may arrive as records. Absent if the project has no classes that matter. */
   readonly records?: Pick<ProtocolSchema, "plainClasses" | "hidingClasses" | "inputClasses"> & {
     /** See {@link ProtocolSchema.importedClasses}. */
@@ -57,7 +61,10 @@ export interface PlainService<Value = unknown> {
 }
 
 /** The part of that description which a service on threads also has if it does not run plain. */
-export interface HostedLinks<Value = unknown> extends Pick<PlainService<Value>, "classes" | "state"> {
+export interface HostedLinks<Value = unknown> extends Pick<
+  PlainService<Value>,
+  "classes" | "state" | "readsClock" | "readsRandom"
+> {
   /** The name of a sink within a record has dots. Only a thread knows `copies`, which are the components' variables. */
   readonly sinks: readonly (PlainSink<Value> & { readonly copies?: readonly TopLevel<Value>[] })[];
 }

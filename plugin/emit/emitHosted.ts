@@ -61,9 +61,9 @@ export function printHosted(
       ...(copies.length > 0 && { copies }),
     };
   };
-  const entries = services.map(({ service, sinks, classes, state }) => [
+  const entries = services.map(({ service, sinks, classes, ...facts }) => [
     service,
-    { sinks: sinks.map(link), classes: classes.map((value) => printClass(value, refer)), ...(state && { state }) },
+    { sinks: sinks.map(link), classes: classes.map((value) => printClass(value, refer)), ...facts },
   ]);
   return printJson(Object.fromEntries(entries), indent, LINE_WIDTH / 2, printTableKey);
 }

@@ -6,7 +6,7 @@
  *     const metrics = { signups: sink(new Counter(…)) };
  */
 import { ts } from "ts-morph";
-import type { CopiedState, PlainSink } from "../../decorators/plainService.ts";
+import type { CopiedState, HostedLinks, PlainSink } from "../../decorators/plainService.ts";
 import { evaluationOrder } from "../frontend/desugar/modules.ts";
 import { isStatic } from "../frontend/desugar/nodes.ts";
 import { errorClassesOf } from "../frontend/plain/errorClasses.ts";
@@ -20,6 +20,7 @@ import { nodesIn } from "../frontend/syntax/walk.ts";
 import type { ModuleExport } from "../model/plainVerdict.ts";
 import { classRoles, type Protocol } from "../model/protocol.ts";
 import type { ServiceVerdict } from "../model/serviceVerdict.ts";
+import { isWallClock } from "../model/term.ts";
 import type { ProgramSources } from "./source/sources.ts";
 
 export interface FoundSink extends PlainSink<ModuleExport> {
@@ -29,7 +30,7 @@ export interface FoundSink extends PlainSink<ModuleExport> {
   readonly members: readonly string[];
 }
 
-export interface FoundLinks {
+export interface FoundLinks extends Pick<HostedLinks, "readsClock" | "readsRandom"> {
   readonly service: string;
   readonly sinks: readonly FoundSink[];
   readonly classes: readonly ModuleExport[];
@@ -52,9 +53,15 @@ export function findHostedLinks(
       const { files: modules } = evaluationOrder(open.program, [node.getSourceFile()]);
       const sinks = modules.flatMap((file) => sinksIn(file, node, sources));
       const classes = [...(verdict?.sent ?? []), ...errorClassesOf({ open, modules, node })];
-      return { service: role.name, sinks, classes, ...(state && { state }) };
-    })
-    .filter(({ sinks, classes, state }) => sinks.length + classes.length > 0 || state !== undefined);
+      const inputs = role.handlers.flatMap(({ body }) => body?.inputs ?? []);
+      const facts = {
+        ...(state && { state }),
+        ...(inputs.some(isWallClock) && { readsClock: true as const }),
+        ...(inputs.some(({ name }) => name === "Math.random") && { readsRandom: true as const }),
+      };
+      const isNeeded = sinks.length + classes.length + Object.keys(facts).length > 0;
+      return isNeeded ? [{ service: role.name, sinks, classes, ...facts }] : [];
+    });
 }
 
 type Held = readonly [members: readonly string[], value: ts.Expression];

@@ -43,6 +43,7 @@ export class Packing {
   readonly isHosted: boolean;
   readonly #exports: SharedExports;
   readonly #tests: ClassTests;
+  readonly #readsClasses: boolean;
   readonly #sent: TreeRules;
   readonly #received: TreeRules;
   /**
@@ -53,13 +54,21 @@ export class Packing {
   readonly #ofWrapped: InspectionBudget = { inspections: FIRST_INSPECTIONS };
 
   /** @param classes Equal lists on both threads; see `PlainService.classes`. */
-  constructor(classes: readonly unknown[], schema?: ProtocolSchema, { isHosted = false, namesArrays = false } = {}) {
+  constructor(
+    classes: readonly unknown[],
+    schema?: ProtocolSchema,
+    { isHosted = false, namesArrays = false, readsClasses = false } = {},
+  ) {
     this.isHosted = isHosted;
     this.#exports = new SharedExports(classes);
     this.#tests = classTestsOf(schema);
     this.#sent = this.#treeRules(this.#exports.constants, this.#tests.isPlain);
-    this.#received = { ...this.#treeRules(undefined, this.#tests.isInput), isReceived: true };
+    this.#received = {
+      ...this.#treeRules(undefined, readsClasses ? () => false : this.#tests.isInput),
+      isReceived: true,
+    };
     this.#inspectsAll = namesArrays;
+    this.#readsClasses = readsClasses;
   }
 
   /**
@@ -121,6 +130,7 @@ export class Packing {
       isHosted,
       hides,
       isReceived,
+      needsClasses: isReceived && this.#readsClasses,
       constructs: true,
       outcomesOf,
       onHidden: () => void (this.#inspectsAll = !isHosted),

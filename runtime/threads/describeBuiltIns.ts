@@ -5,6 +5,7 @@
  *
  * An added method is harmless, because a thread that lacks it throws. The exception is `toJSON`, which no code names.
  */
+import { isProxy } from "node:util/types";
 import type { StartingValue } from "../state/constants/digests.ts";
 
 export function describeBuiltIns(): readonly StartingValue[] {
@@ -22,5 +23,7 @@ export function describeBuiltIns(): readonly StartingValue[] {
 
 /** The language prescribes this ending for the text of a built-in, and forbids it for all other functions. */
 function isWritten(method: unknown): boolean {
+  // The mocks of `node:test` are proxies, which have that text too.
+  if (isProxy(method)) return true;
   return typeof method === "function" && !Function.prototype.toString.call(method).endsWith("{ [native code] }");
 }

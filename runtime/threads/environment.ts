@@ -47,6 +47,22 @@ export function watchTime(name: string, readsClock: boolean): () => Error | unde
   };
 }
 
+/** Returns a function that finds a replaced `Math.random`. A Proxy of it is native code too, but has no name in its text. */
+export function watchRandom(name: string): () => Error | undefined {
+  let original: unknown;
+  return () => {
+    const { random } = Math;
+    if (random === original) return undefined;
+    if (Function.prototype.toString.call(random) !== "function random() { [native code] }")
+      return new Error(
+        `the application has replaced Math.random, but the threads of ${name} have their own. ` +
+          "Pass the random value or a seed as an argument, or test the plain class.",
+      );
+    original = random;
+    return undefined;
+  };
+}
+
 export function environmentOfThread(): typeof SHARE_ENV | NodeJS.ProcessEnv {
   // A test runner replaces `process.env`, and Node would share or copy the original.
   return isNative(process.env) ? SHARE_ENV : { ...process.env };

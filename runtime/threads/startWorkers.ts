@@ -12,7 +12,7 @@ import { partsOfRole } from "../state/constants/roleParts.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { Backlogs } from "./backlogs.ts";
 import { describeBuiltIns } from "./describeBuiltIns.ts";
-import { environmentOfLoading, watchTime } from "./environment.ts";
+import { environmentOfLoading, watchRandom, watchTime } from "./environment.ts";
 import type { Shutdown } from "./shutdown.ts";
 import type { WorkerDescription } from "./workerProtocol.ts";
 import { Workers, type WorkersOptions } from "./workers.ts";
@@ -26,7 +26,8 @@ export interface WorkersStart
   readonly given: readonly Part[];
   /** This thread may have no loader, so it compares only the constants that are exported. */
   readonly isUnbound?: boolean;
-  readonly readsClock?: boolean;
+  readonly readsClock?: boolean | undefined;
+  readonly readsRandom?: boolean | undefined;
   /** Gets the description of the first worker, once all agree. */
   readonly onOpen?: (description: WorkerDescription) => void;
 }
@@ -46,7 +47,18 @@ export function countThreads(threads: number | true = true): number {
 
 /** @param connect Creates the main thread's end of the links, before any worker sends. */
 export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
-  { version, constants, frozenRoles, data, given, onOpen, isUnbound, readsClock = false, ...options }: WorkersStart,
+  {
+    version,
+    constants,
+    frozenRoles,
+    data,
+    given,
+    onOpen,
+    isUnbound,
+    readsClock = false,
+    readsRandom,
+    ...options
+  }: WorkersStart,
   connect: (workers: Workers, backlogs: Backlogs) => End,
 ): Promise<End> {
   // The workers load the modules anew, so they would miss `LIMITS.perUser = 5` here, or a replaced method.
@@ -56,7 +68,9 @@ export async function startWorkers<End extends { readonly shutdown: Shutdown }>(
   const environment = environmentOfLoading(options.system.name, { constants, frozenRoles });
   const ownValues = copies.flatMap(({ constant, value }) => digestsOfConstant(constant, value));
   const parts = [...frozenRoles.flatMap(partsOfRole), ...given, ...copies.flatMap((copy) => copy.parts)];
-  const watch = new ChangeWatch(parts, watchTime(options.system.name, readsClock));
+  const findTime = watchTime(options.system.name, readsClock);
+  const findRandom = readsRandom === true ? watchRandom(options.system.name) : undefined;
+  const watch = new ChangeWatch(parts, () => findTime() ?? findRandom?.());
   const backlogs = new Backlogs(options.count + 1);
   const workers = new Workers({ ...options, watch, environment, data: data?.path, backlogs: backlogs.memory });
   let end: End | undefined;

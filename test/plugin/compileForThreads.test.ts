@@ -140,3 +140,12 @@ describe("how a class runs", () => {
 it("keeps a comment that disables a hint about clusters", () => {
   expect(codesOf(check(`\n// riven-disable-file RVN390 -- the clocks agree${counter("Visits")}`).result)).toEqual([]);
 });
+
+it.each([
+  ["1", []],
+  ["Date.now()", ["readsClock"]],
+  ["Math.random()", ["readsRandom"]],
+])("tells the application what it must not replace beside a hosted service that adds %s", (step, facts) => {
+  const { result } = check(counter("Visits", { options: "{ hosted: true }", step }));
+  expect(serviceModule(result).match(/reads(Clock|Random)/g) ?? []).toEqual(facts);
+});

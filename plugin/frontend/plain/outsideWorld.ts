@@ -131,6 +131,21 @@ function comparesOwnValues(facts: ServiceFacts, node: ts.Node): boolean {
   return ts.isCallExpression(origin) && takesAtMost(origin.arguments[0], 1);
 }
 
+/** Tests for code such as `event.constructor.name`. The copy of an error keeps the name of any class. */
+export function readsReceivedClass(facts: ServiceFacts): boolean {
+  const { checker } = facts.service.open;
+  const asksForClass = (node: ts.Node): boolean => {
+    const { parent } = node;
+    if (isAccess(parent)) return parent.expression === node && accessedName(parent) === "constructor";
+    const isOperand = ts.isCallExpression(parent) && parent.arguments[0] === node;
+    return isOperand && facts.libraryNameOf(parent.expression) === "Object.getPrototypeOf";
+  };
+  return facts.pointsTo.heap.values
+    .keys()
+    .filter((node) => !ts.isSourceFile(node) && asksForClass(node) && facts.valuesOf(node).some(isReceived))
+    .some((node) => !isErrorType(checker, checker.getTypeAtLocation(node)));
+}
+
 export function checkEffects(facts: ServiceFacts, signatures: ServiceSignatures, refusals: Refusals): void {
   const { open, classes, role, isWhole } = facts.service;
   const { checker } = open;

@@ -21,7 +21,7 @@ import { ServiceFacts, type ServiceParameters } from "./facts.ts";
 import { checkHandleCalls } from "./handleCalls.ts";
 import { describeHiddenWrite } from "./hiddenState.ts";
 import { MethodRoutes } from "./keys/routes.ts";
-import { checkEffects, checkPromise, findContextUses, foreignUses } from "./outsideWorld.ts";
+import { checkEffects, checkPromise, findContextUses, foreignUses, readsReceivedClass } from "./outsideWorld.ts";
 import { findImpureCalls } from "./pureCalls.ts";
 import { findReceivedWrites } from "./receivedWrites.ts";
 import { Refusals } from "./refusals.ts";
@@ -160,10 +160,13 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
   const diagnostics = [...refusals.diagnostics, ...sent.errors];
   if (diagnostics.length > 0) return refuse(diagnostics);
 
+  const readsClasses = readsReceivedClass(facts);
+  const kept = new Set([...signatures.classes, ...(readsClasses ? signatures.dataClasses : [])]);
   const proved: PlainService<ModuleExport> = {
     role: { name: service.exportedAs, path: service.node.getSourceFile().fileName },
     ...(isWhole && { isWhole }),
     ...(facts.effects("clock", "call").length > 0 && { readsClock: true }),
+    ...(facts.effects("draw", "construct", "call").some(({ name }) => name === "Math.random") && { readsRandom: true }),
     keyed: isWhole ? [] : [...facts.keyed.keys()],
     ...routes?.describeKeys(),
     parameters: parameters.ofConstructor.map(({ described }) => described),
@@ -175,11 +178,12 @@ function prove({ facts, parameters, signatures, refusals }: ProofSubject): Plain
     constants: topLevels.constants,
     sinks: topLevels.sinks,
     classes: [
-      ...[...signatures.classes].flatMap((node) => exportOf(node, open.checker) ?? []),
+      ...[...kept].flatMap((node) => exportOf(node, open.checker) ?? []),
       ...sent.listed,
       ...errorClassesOf(service),
     ],
     ...(signatures.namesArrays && { namesArrays: true }),
+    ...(readsClasses && { readsClasses }),
   };
   return {
     kind: "proved",

@@ -30,6 +30,8 @@ export interface FlattenRules extends ErrorRules {
   readonly constants: SharedExports["constants"];
   /** Tests for an unknown class without methods whose instances may become records. */
   readonly admits: (prototype: object) => boolean;
+  /** The receiver reads the classes of objects, so none may become a record. */
+  readonly needsClasses: boolean;
   /** Is told of a property that only an inspection finds. */
   readonly onHidden: () => void;
   /** If present, what has no copy gets a stand-in, and so does a record with a function or a getter. */
@@ -118,6 +120,12 @@ class Flattening {
     if (isLeaf(object)) return begin(LEAF, 0, object);
     const builtIn = findBuiltIn(object);
     if (builtIn !== undefined) return begin(BUILT_IN, 0, builtIn, BUILT_IN_VALUES[builtIn]?.partsOf(object as never));
+    const lost = this.#rules.needsClasses && mode === "refuse" && kind === "record" ? classOf(object) : undefined;
+    if (lost !== undefined)
+      throw new PayloadError(
+        `${pathOf(holder, step)} would lose its class ${lost.constructor.name}, but the service reads the classes of ` +
+          "objects. Export the class, and name it in the parameter's type. Or test a property instead.",
+      );
     if (kind === "record" && admitsRecord(object, admits)) return begin(RECORD, 0);
     if (outcomesOf !== undefined) return begin(STAND_IN, 0, false);
     if (!ignoresClass) return this.#leaveOut(object, holder, step, mode);

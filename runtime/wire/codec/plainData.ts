@@ -133,10 +133,8 @@ export function classOf(record: object): object | undefined {
 /** Tests for a record that inherits nothing. Some parsers put an empty object before `null`, which V8 runs faster. */
 export function lacksPrototype(record: object): boolean {
   const prototype = Object.getPrototypeOf(record) as object | null;
-  return (
-    prototype === null ||
-    (!("toString" in prototype) && Reflect.ownKeys(prototype).length === 0 && rootDistance(prototype) === 0)
-  );
+  if (prototype === null) return true;
+  return !("toString" in prototype) && Reflect.ownKeys(prototype).length === 0 && rootDistance(prototype) === 0;
 }
 
 export function classNameOf(prototype: object): string {

@@ -39,6 +39,7 @@ const services: BuiltServices = {
     Game: {
       role: Game,
       readsClock: true,
+      readsRandom: true,
       keyed: ["rooms"],
       drawsKeys: true,
       parameters: [
@@ -119,4 +120,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 2e7df721
+// riven checksum 9fe77ec0

@@ -300,8 +300,19 @@ describe("an argument that looks like a thousand earlier ones", () => {
     );
     const withDefault = new Proxy(
       { ...limits },
-      { get: (own, key) => Reflect.get(own, key) ?? (key === "bob" ? 5 : undefined) },
+      { get: (own, key): unknown => (key === "bob" ? 5 : Reflect.get(own, key)) },
     );
     expect(() => send([limits, withDefault])).toThrow("value[1] is a Proxy");
   });
+});
+
+it("refuses an instance that would become a record, if the service reads classes", () => {
+  class Paid {
+    cents = 1;
+  }
+  const own = new Packing([Money], undefined, { readsClasses: true });
+  const copy = (event: object): unknown => own.unpack(own.packAs({ event }, { name: "", isReceived: true }));
+  expect(own.writeTree(new MessageCodec([]), { event: new Paid() }, UNRESTRICTED, true)).toBeUndefined();
+  expect(() => copy(new Paid())).toThrow("event would lose its class Paid");
+  expect(copy({ price: new Money(1) })).toStrictEqual({ event: { price: new Money(1) } });
 });

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { pathToFileURL } from "node:url";
+import { watchRandom } from "../../../runtime/threads/environment.ts";
 
 /** Prints what a thread sees of a variable that is set before its start, and again afterwards. */
 function seenByThread(before = ""): string {
@@ -27,4 +28,16 @@ it("shows a thread the application's later changes", () => {
 
 it("gives a thread a copy of an environment that a test runner has replaced", () => {
   expect(seenByThread("process.env = { ...process.env };")).toBe("early true");
+});
+
+it.each([
+  ["a function", () => () => 0.5],
+  ["a Proxy, as node:test does", () => new Proxy(Math.random, { apply: () => 0.5 })],
+])("finds that Math.random has been replaced by %s", (_, fake) => {
+  const [look, random] = [watchRandom("Dice"), Math.random];
+  expect(look()).toBeUndefined();
+  Math.random = fake();
+  const found = [look(), watchRandom("Dice")()];
+  Math.random = random;
+  for (const error of found) expect(error?.message).toContain("has replaced Math.random");
 });

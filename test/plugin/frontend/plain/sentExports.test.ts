@@ -99,6 +99,25 @@ const CASES: { readonly [name: string]: readonly [expected: string, source: stri
   ],
   "a symbol as a key": ["RVN121 get", serviceWith("const TAG = Symbol();", returning("{ [TAG]: 1 }"))],
   "an array with a declared property": ["namesArrays", serviceWith("", returning("Object.assign([1], { total: 1 })"))],
+  "the class of an argument": [
+    "Paid, readsClasses",
+    serviceWith(
+      "export class Paid { cents = 0; }",
+      "@Ask() kindOf(event: Paid): string { return event.constructor.name; }",
+    ),
+  ],
+  "the prototype of an argument": [
+    "readsClasses",
+    serviceWith(
+      "",
+      "@Ask() isRecord(event: object): boolean { return Object.getPrototypeOf(event) === Object.prototype; }",
+    ),
+  ],
+  "the class of a received error": [
+    "",
+    serviceWith("", "@Ask() kindOf(error: Error): string { return error.constructor.name; }"),
+  ],
+  "a draw": ["readsRandom", serviceWith("", "@Ask() roll(): number { return Math.random(); }")],
   "built-in values": [
     "",
     serviceWith("", "@Ask() echo(at: Temporal.Instant, url: URL, pattern: RegExp) { return [at, url, pattern]; }"),
@@ -130,7 +149,7 @@ it.each(Object.entries(CASES).map(([name, [expected]], index) => [name, expected
     const found = [
       ...refusals.map(({ code, span }) => `${code} ${String(source?.slice(span.start, span.end))}`),
       ...listed.map(({ name, isConstant }) => (isConstant ? `=${name}` : name)),
-      ...(plain?.namesArrays ? ["namesArrays"] : []),
+      ...(["namesArrays", "readsClasses", "readsRandom"] as const).filter((fact) => plain?.[fact]),
     ];
     expect(found.join(", ")).toBe(expected);
   },

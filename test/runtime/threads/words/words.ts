@@ -37,6 +37,10 @@ export class Words {
     for (const note of this.notes.values()) note.kind = describe(counts, word);
   }
 
+  @Ask() sample(book: string): readonly number[] {
+    return [this.books.has(book) ? Math.random() : 0, Date.now()];
+  }
+
   @Ask() noteOf(book: string): string | undefined {
     return this.notes.get(book)?.kind;
   }

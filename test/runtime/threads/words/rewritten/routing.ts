@@ -7,7 +7,7 @@
 import type { KeyValue, RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "41fac16f3bd42971",
+  messages: "a9d45bbd4730f85f",
   roles: {
     Words: {
       components: {
@@ -39,10 +39,11 @@ export const routing: RoutingTable = {
           },
         },
         annotate: { component: "main", replicated: {} },
+        sample: { component: "main", key: (m: { book: string }) => m.book, by: "m.book" },
         noteOf: { component: "main", key: (m: { book: string }) => m.book, by: "m.book" },
       },
       timers: {},
     },
   },
 };
-// riven checksum 96864dbd
+// riven checksum 292b6242

@@ -12,8 +12,9 @@ export const schema: ProtocolSchema = {
     "riven": "0.1.0",
     "module": "test/runtime/threads/words/words.ts",
     "folder": "test/runtime/threads/words/rewritten",
-    "digest": "b446483f15e33464",
-    "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"]
+    "digest": "adfe305f7a1b7b6e",
+    "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"],
+    "compiled": {"words.js": "c0237159309844c6"}
   },
   "roles": {
     "Words": {
@@ -150,6 +151,12 @@ export const schema: ProtocolSchema = {
           "reply": {"kind": "undefined"},
           "senders": ["Client"]
         },
+        "sample": {
+          "payload": {"kind": "object", "properties": [{"name": "book", "schema": {"kind": "string"}}]},
+          "parameters": ["book"],
+          "reply": {"kind": "array", "element": {"kind": "number"}},
+          "senders": ["Client"]
+        },
         "noteOf": {
           "payload": {"kind": "object", "properties": [{"name": "book", "schema": {"kind": "string"}}]},
           "parameters": ["book"],
@@ -186,8 +193,9 @@ export const schema: ProtocolSchema = {
       "Words.fetch": ["frozen", "closed"],
       "Words.share": ["frozen", "closed"],
       "Words.annotate": ["frozen", "closed"],
+      "Words.sample": ["frozen"],
       "Words.noteOf": ["frozen"]
     }
   }
 };
-// riven checksum a7738ea5
+// riven checksum a92c0b35

@@ -11,10 +11,13 @@ import { schema } from "./schema.ts";
 
 const services: BuiltServices = {
   roles: [Words],
+  hosted: {
+    Words: {sinks: [], classes: [], readsClock: true, readsRandom: true}
+  },
   routing,
   schema,
   sources: schema.sources,
 };
 
 export default services;
-// riven checksum dbc768ac
+// riven checksum 37243345

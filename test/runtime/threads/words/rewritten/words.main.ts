@@ -50,9 +50,13 @@ export class WordsMain {
     for (const note of this.notes.values()) note.kind = describe(counts, word);
   }
 
+  @Ask() sample(book: string): readonly number[] {
+    return [this.books.has(book) ? Math.random() : 0, Date.now()];
+  }
+
   @Ask() noteOf(book: string): string | undefined {
     return this.notes.get(book)?.kind;
   }
 }
-// riven checksum 53aea020
+// riven checksum daf9be56
 //# sourceMappingURL=words.main.ts.map

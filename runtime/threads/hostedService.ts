@@ -30,7 +30,8 @@ export async function startHosted(start: ServiceStart, built: BuiltServices): Pr
   const partitions = isPartitioned ? start.partitions : 1;
   const system = { name, roles: [{ role, ids: [id], configuration }] };
   const options = { system, rewritten, partitions, data, ports, log };
-  const settings = { program, threads, mayExitWhenIdle: true, application };
+  const { readsClock, readsRandom } = built.hosted?.[name] ?? {};
+  const settings = { program, threads, mayExitWhenIdle: true, application, readsClock, readsRandom };
   const embedded = start.isOnThisThread
     ? await (await THIS_THREAD.load()).embedOnThisThread(options, application)
     : await embedOnThreads(options, { ...settings, given: partsOfArguments(args, own?.parameters ?? []) });

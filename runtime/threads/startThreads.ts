@@ -9,7 +9,7 @@ import { callsApplication } from "../system/callsApplication.ts";
 import { serverInstances } from "../system/targets.ts";
 import { inEmptyContext } from "../wire/asyncContext.ts";
 import type { ThreadProgram } from "./threadProgram.ts";
-import { countThreads, startWorkers } from "./startWorkers.ts";
+import { countThreads, startWorkers, type WorkersStart } from "./startWorkers.ts";
 import { systemDataOf } from "./systemData.ts";
 import { staysOnThisThread } from "./testRunner.ts";
 import { ThreadServers } from "./threadServers.ts";
@@ -21,7 +21,7 @@ export const CAUSES = new OnDemand(() => import("./causeTable.ts"));
 /** Only a test needs this. */
 export const THIS_THREAD = new OnDemand(() => import("./embedOnThisThread.ts"));
 
-export interface ThreadSettings {
+export interface ThreadSettings extends Pick<WorkersStart, "readsClock" | "readsRandom"> {
   readonly program: ThreadProgram;
   /** The most workers. */
   readonly threads: number;
@@ -56,13 +56,13 @@ export function embedOnThreads(options: StartOptions, settings: ThreadSettings):
 async function openThreads(options: ServersOptions, settings: ThreadSettings): Promise<Servers> {
   const { deployment, membership, data, log } = options;
   const { version, constants, frozenRoles } = deployment;
-  const { program, threads, mayExitWhenIdle, application, given = [] } = settings;
+  const { program, threads, mayExitWhenIdle, application, given = [], readsClock, readsRandom } = settings;
   const system = systemDataOf(deployment, membership);
   const count = Math.min(threads, serverInstances(deployment).length);
   const causes = callsApplication(deployment) ? new (await CAUSES.load()).CauseTable() : undefined;
   const start = { program, count, threads, log, system, data, version, constants, frozenRoles, causes: causes?.memory };
   const servers = await startWorkers(
-    { ...start, given },
+    { ...start, given, readsClock, readsRandom },
     (workers, backlogs) => new ThreadServers(options, workers, backlogs, causes, application),
   );
   void servers.workers.failed.then(options.onFailure);

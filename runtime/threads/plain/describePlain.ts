@@ -72,7 +72,7 @@ export function describePlain(service: PlainService): PlainDescription {
   const schema = schemaOf(name, roleSchema, service);
   const tests = classTestsOf(schema);
   const [packing, rules] = [
-    new Packing(service.classes, schema, { namesArrays: service.namesArrays }),
+    new Packing(service.classes, schema, { namesArrays: service.namesArrays, readsClasses: service.readsClasses }),
     senderRulesOf(tests),
   ];
   const common = { packing, errors: errorClassesOf([], []), hides: tests.hides };

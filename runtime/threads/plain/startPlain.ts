@@ -75,7 +75,8 @@ async function runOnThreads(
     constants,
     frozenRoles: [{ role }],
     isUnbound: true,
-    readsClock: service.readsClock === true,
+    readsClock: service.readsClock,
+    readsRandom: service.readsRandom,
   };
   const settings = { ...code, count, threads, log, system, data, given };
   const onOpen = ({ keySettings }: WorkerDescription): void => keyInputs.receive(keySettings, log);

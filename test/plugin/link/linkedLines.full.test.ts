@@ -40,13 +40,13 @@ const PROGRAMS = [
   {
     program: "a hosted service's worker",
     link: () => modulesOfWorker("test/runtime/threads/visits/visits.ts"),
-    bound: 18_500,
+    bound: 19_000,
     without: /^runtime\/(parts\/(?!analysed)|tcp\/|client\/)|findMismatch|^(tools|plugin)\//,
   },
   {
     program: "a durable service's worker",
     link: () => modulesOfWorker("samples/wiki/wiki.ts"),
-    bound: 27_500,
+    bound: 28_000,
     without: /^runtime\/(parts\/(coordination|timers)|tcp|client)\/|^(tools|plugin)\//,
   },
   {

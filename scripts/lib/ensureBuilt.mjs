@@ -49,7 +49,6 @@ function buildIfStale() {
   const inputs = hashInputs();
   if (existsSync(STAMP) && readFileSync(STAMP, "utf8") === stampFor(inputs)) return true;
   console.log("Building dist ...");
-  rmSync(join(root, "dist"), { recursive: true, force: true });
   if (run([["scripts/build.mjs"]]) !== 0) return false;
   writeFileSync(STAMP, stampFor(inputs));
   return true;

@@ -2,7 +2,7 @@
  * Joins the modules that the start of a service loads, in the given build folder. One by one, they would take longer than
  * starting the threads. Node runs this itself, because the demo installs no tsx.
  *
- * Each joined module remains as a file that exports from its chunk, so a process has one copy of it, whoever imports it.
+ * Each joined module remains as a file that exports from its chunk, so all importers share one copy.
  */
 import { writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";

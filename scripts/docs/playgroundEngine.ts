@@ -53,6 +53,7 @@ const nodeModules: Plugin = {
       contents: [
         `import { getBuiltinModule as $module } from "./node/builtins.ts";`,
         `const $member = (name) => $module("${path}")[name];`,
+        `export default /* @__PURE__ */ $module("${path}");`,
         ...Object.keys(process.getBuiltinModule(path) ?? {}).map(
           (name) => `export const ${name} = /* @__PURE__ */ $member("${name}");`,
         ),

@@ -30,7 +30,7 @@ const withoutLibraryComments = {
   name: "without-library-comments",
   setup({ onLoad }) {
     onLoad({ filter: /ts-morph-common\.js$/ }, ({ path }) => {
-      const files = require("@ts-morph/common")
+      const files = require(path)
         .getLibFiles()
         .map(({ fileName, text }) => ({ fileName, text: text.replaceAll(/^ *\/\*\*[^]*?\*\/\n?/gm, "") }));
       const around = readFileSync(path, "utf8").split(/^const libFiles = \[[^]*?^ {4}\}\];/m);

@@ -47,6 +47,7 @@ interface Compilation {
   readonly fileDependencies: Iterable<string>;
   readonly hooks: { readonly processAssets: Hook<unknown> };
   getAsset(name: string): { readonly source: { sourceAndMap(): MappedSource } } | undefined;
+  deleteAsset(name: string): void;
   createChildCompiler(name: string, output: object, plugins: readonly object[]): Compiler;
 }
 export interface LoaderContext {
@@ -80,12 +81,13 @@ export async function buildWithWebpack(loader: LoaderContext, job: NestedJob): P
   for (const plugin of options.plugins) if (plugin && uninherited.test(plugin.constructor.name)) plugin.apply(child);
   new webpack.node.NodeTargetPlugin().apply(child);
   new webpack.EntryPlugin(dirname(job.file), entry, { name: "riven", filename }).apply(child);
-  // This only makes the loaders keep their maps. The result is taken before any such plugin rewrites its map.
+  // This only makes the loaders keep their maps. The result is taken away before any such plugin gets to it.
   new webpack.SourceMapDevToolPlugin({ filename: "[file].map" }).apply(child);
   let mapped: MappedSource | undefined;
   child.hooks.thisCompilation.tap({ name: "riven" }, (compilation) =>
     compilation.hooks.processAssets.tap({ name: "riven", stage: BEFORE_DEV_TOOLING }, () => {
       mapped = compilation.getAsset(filename)?.source.sourceAndMap();
+      compilation.deleteAsset(filename);
     }),
   );
   const { errors, fileDependencies } = await new Promise<Compilation>((fulfil, reject) =>

@@ -89,12 +89,10 @@ export function digestOfText(text: string): string {
   return createHash("sha256").update(normalised).digest("hex").slice(0, 16);
 }
 
-/** The path of an import, a string, a comment, or white space. */
-const TOKEN = /\b(?:from |import |require\()["'].*?["']|((["'`])(?:\\.|(?!\2)[^\\\n])*\2)|\/\*[^]*?\*\/|\/\/.*|\s+/g;
-
-/** Keeps the strings, and ignores what differs between versions of TypeScript, or what tools such as tsc-alias change. */
+/** Ignores only what depends on the version of TypeScript or on its command line: indentation, the map, and `import a, {}`. */
 export function digestOfCompiled(javascript: string): string {
-  return digestOfText(javascript.replaceAll(TOKEN, "$1"));
+  const code = javascript.replaceAll(/^\/\/# sourceMappingURL=.*|^\s+|, \{\}(?= from )/gm, "");
+  return digestOfText(code.replaceAll(/\.([cm]?)ts(?=["']\)?;)/g, ".$1js").trimEnd());
 }
 
 /** Returns undefined for any path that leads to no file, such as `data.json/index.ts`. */

@@ -41,6 +41,33 @@ export function hasPreload(environment: Environment, flags: readonly string[]): 
   return PRELOADS.some((preload) => names.includes(preload));
 }
 
+/** The flags of a command line, without those that would run code or read `.env` files again on a worker. */
+export interface SplitFlags {
+  /** Each has its value after `=`, so that any of them can be left out. */
+  readonly others: readonly string[];
+  readonly required: readonly string[];
+  readonly imported: readonly string[];
+}
+
+/** Returns undefined if a worker can simply inherit the flags. */
+export function splitPreloads(flags: readonly string[]): SplitFlags | undefined {
+  const options = flags.flatMap((word, index) => {
+    if (!word.startsWith("-")) return [];
+    const [, name = "", own] = /^([^=]*)(?:=(.*))?$/s.exec(word) ?? [];
+    const next = flags[index + 1];
+    return { name: name === "-C" ? "--conditions" : name, value: own ?? (next?.startsWith("-") ? undefined : next) };
+  });
+  const valuesOf = (...names: readonly string[]): readonly string[] =>
+    options.flatMap(({ name, value }) => (names.includes(name) ? (value ?? []) : []));
+  const isPreload = ({ name }: { readonly name: string }): boolean =>
+    /^(?:-r$|--require$|--import$|--env-file)/.test(name);
+  if (!options.some(isPreload)) return undefined;
+  // The other short flags and `--eval` concern the main script.
+  const kept = options.filter((option) => !isPreload(option) && /^--(?!eval$|print$)/.test(option.name));
+  const others = kept.map(({ name, value }) => (value === undefined ? name : `${name}=${value}`));
+  return { others, required: valuesOf("-r", "--require"), imported: valuesOf("--import") };
+}
+
 /** Returns the environment for a child process. */
 export function withoutPreloads(environment: Environment): Environment {
   return withOptions(environment, ({ name }) => !PRELOADS.includes(name) && !DEBUGGERS.includes(name));

@@ -60,10 +60,9 @@ export function identifyInputs(
   const module = relativePath(open.root, modules[0]?.fileName ?? open.folder);
   const hasService = plain.length > 0 || roles.some(({ isService }) => isService);
   // Another package of a workspace has its own settings, and its compiled files lie elsewhere.
-  const own = modules.filter(
-    ({ fileName }) => folderWith("package.json", fileName) === folderWith("package.json", open.folder),
-  );
-  const compiled = hasService ? { compiled: digestCompiled(open, own) } : {};
+  const own = folderWith("package.json", open.folder);
+  const isOnePackage = modules.every(({ fileName }) => folderWith("package.json", fileName) === own);
+  const compiled = hasService && isOnePackage ? { compiled: digestCompiled(open, modules) } : {};
   return {
     manifest,
     sources: { riven: VERSION, module, folder, digest: digestOfText(JSON.stringify(manifest)), parts, ...compiled },

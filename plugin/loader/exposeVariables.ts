@@ -1,6 +1,6 @@
 /**
  * Finds top-level variables that their modules do not export, without a parser, which would double a worker's start. Each
- * module that mentions one gets a further last statement, and the code before that stays as it is.
+ * module gets a further last statement, and the code before that stays as it is.
  */
 import { ambient } from "../../decorators/ambient.ts";
 import type { ModuleScope } from "../../decorators/constants.ts";
@@ -13,10 +13,9 @@ type Exposed = readonly [module: unknown, readers: { readonly [name: string]: ()
 
 const exposed: Exposed[] = [];
 
-/** Returns undefined for a module that mentions none of the names. */
 export function exposeVariables({ text, format }: LoadedModule, names: readonly string[]): string | undefined {
-  const readers = names.filter((name) => text.includes(name)).map((name) => `${name}: () => ${name}`);
-  if (readers.length === 0) return undefined;
+  if (names.length === 0) return undefined;
+  const readers = names.map((name) => `${name}: () => ${name}`);
   Reflect.set(globalThis, EXPOSED, exposed);
   const module = format.startsWith("module") ? "import.meta.url" : "module.exports";
   const list = `globalThis[globalThis.Symbol.for(${JSON.stringify(EXPOSED.description)})]`;
@@ -44,6 +43,6 @@ function entryOf(name: string, read: () => unknown): readonly (readonly [string,
   try {
     return [[name, read()]];
   } catch {
-    return []; // the module has only mentioned the name
+    return []; // another module declares it
   }
 }

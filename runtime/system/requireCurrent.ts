@@ -48,7 +48,7 @@ export function requireCurrent(
   if (changed === undefined) return;
   throw new Error(
     `The build is out of date: ${changed} is not what tsc makes of the source that riven build has seen. Run riven build, ` +
-      `and then compile again. If you compile with another tool, or with other settings than in tsconfig.json, ${withoutSources}.`,
+      `and then compile again. If that does not help, as with another compiler or other settings than in tsconfig.json, ${withoutSources}.`,
   );
 }
 

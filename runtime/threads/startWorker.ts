@@ -1,5 +1,6 @@
 /** Creates a worker thread. After an edit, one can load the application's modules while the service is being proved. */
-import { Worker } from "node:worker_threads";
+import { Worker, type WorkerOptions } from "node:worker_threads";
+import { splitPreloads } from "../../decorators/nodeOptions.ts";
 import { environmentOfThread } from "./environment.ts";
 import { loaderOfProgram, type ApplicationModules, type ThreadProgram } from "./threadProgram.ts";
 import type { WorkerSetup } from "./workerProtocol.ts";
@@ -30,7 +31,23 @@ export function startEarly(program: ApplicationModules, environment: NodeJS.Proc
   return waiting;
 }
 
-/** Without `execArgv`, a worker has all flags of the application: its loaders, its conditions and its permissions. */
-function createWorker(workerData: object, transferList: WorkerSetup["reports"][]): Worker {
-  return new Worker(loaderOfProgram(), { workerData, transferList, env: environmentOfThread() });
+/**
+ * A worker has the arguments and the flags of the application: its loaders, its conditions and its permissions. It runs the
+ * preloads by itself, because they must not write to the environment that it shares with the application.
+ */
+function createWorker(data: object, transferList: WorkerSetup["reports"][]): Worker {
+  const preloads = splitPreloads(process.execArgv);
+  // With the path of the main script, a module could take itself for that script.
+  const [workerData, argv] = [{ ...data, preloads }, ["[worker]", ...process.argv.slice(2)]];
+  const options: WorkerOptions = { workerData, argv, transferList, env: environmentOfThread() };
+  const create = (flags?: readonly string[]): Worker =>
+    new Worker(loaderOfProgram(), { ...options, ...(flags && { execArgv: [...flags] }) });
+  try {
+    return create(preloads?.others);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code !== "ERR_WORKER_INVALID_EXEC_ARGV") throw error;
+    // Flags of the whole process apply to a worker anyway. Node names them only here.
+    return create(preloads?.others.filter((flag) => !`${message},`.includes(` ${flag},`)));
+  }
 }

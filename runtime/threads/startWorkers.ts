@@ -36,8 +36,8 @@ export interface WorkersStart
 export function countThreads(threads: number | true = true): number {
   if (hasIdentity(workerData) && "riven" in workerData) {
     throw new Error(
-      "The module that declares a role also starts it, so each of its threads would start it again. " +
-        "Move the class to a module of its own.",
+      "The module that declares a role, or a preload, also starts it, so each of its threads would start it again. " +
+        "Move the class to a module of its own, and start it in the main script.",
     );
   }
   const count = threads === true ? Math.min(availableCores(), MAX_PARTITIONS) : threads;

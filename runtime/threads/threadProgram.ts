@@ -29,12 +29,31 @@ export interface ApplicationModules {
 export type ThreadProgram = string | ProgramInMemory | ApplicationModules;
 
 /**
- * Loads `workerData.program`. It is text, because a bundler would change a function. A hook of Node's loader supplies a
+ * Runs the preloads, and loads `workerData.program`. It is text, because a bundler would change a function. A hook of Node's loader supplies a
  * program in memory, which then finds packages and maps its stacks as a file would.
  */
 const LOADER = `
-  const { program } = process.getBuiltinModule("node:worker_threads").workerData;
-  const { registerHooks, setSourceMapsSupport } = process.getBuiltinModule("node:module");
+  const { program, preloads, riven } = process.getBuiltinModule("node:worker_threads").workerData;
+  const { createRequire, registerHooks, setSourceMapsSupport } = process.getBuiltinModule("node:module");
+  const { pathToFileURL } = process.getBuiltinModule("node:url");
+  if (preloads !== undefined) {
+    const [shared, parentURL] = [process.env, pathToFileURL(process.cwd() + "/").href];
+    const fromDirectory = registerHooks({
+      resolve: (specifier, context, next) =>
+        next(specifier, context.parentURL === import.meta.url ? { ...context, parentURL } : context),
+    });
+    process.env = { ...riven.environment };
+    let name;
+    try {
+      for (name of preloads.required) createRequire(parentURL)(name);
+      for (name of preloads.imported) await import(name);
+    } catch (cause) {
+      const help = "Each thread runs the preloads again, so test isMainThread of node:worker_threads in it.";
+      throw new Error("The preload " + name + " has failed on a thread. " + help + " " + cause?.message, { cause });
+    }
+    process.env = shared;
+    fromDirectory.deregister();
+  }
   if (program.entry === undefined) setSourceMapsSupport(true, { nodeModules: true });
   if (program.source !== undefined)
     registerHooks({
@@ -43,7 +62,7 @@ const LOADER = `
       load: (url, context, next) =>
         url === program.url ? { format: "module", source: program.source, shortCircuit: true } : next(url, context),
     });
-  await import(program.url ?? process.getBuiltinModule("node:url").pathToFileURL(program.entry ?? program).href);
+  await import(program.url ?? pathToFileURL(program.entry ?? program).href);
   //# sourceURL=riven-loader`;
 
 export function loaderOfProgram(): URL {

@@ -29,7 +29,8 @@ export function defaultEnding(options: CompilerOptions, plan?: SourceFile, folde
 }
 
 function commonEnding(specifiers: readonly string[]): ImportEnding | undefined {
-  return ([".ts", ".js", ""] as const).find((ending) => specifiers.map(endingOf).includes(ending));
+  const endings = specifiers.filter((specifier) => !specifier.endsWith(".json")).map(endingOf);
+  return ([".ts", ".js", ""] as const).find((ending) => endings.includes(ending));
 }
 
 /** Classifies a specifier: `.mts` counts as `.ts`, and `.mjs` as `.js`. */

@@ -48,6 +48,9 @@ export function installedTypeScript(folder: string): number | undefined {
   return Number.isNaN(major) ? undefined : major;
 }
 
+/** Records that `esModuleInterop` is off unless it is set. That changes the output, but must not make the analysis stricter. */
+const WITHOUT_INTEROP = "rivenWithoutInterop";
+
 /** Lists the defaults that TypeScript 6 changed in a way that rejects code which TypeScript 5 accepts. */
 function defaultsOfTypeScript5({ module, target }: CompilerOptions): CompilerOptions {
   const isCommonJs = module === undefined ? (target ?? 0) < ts.ScriptTarget.ES2015 : module === ts.ModuleKind.CommonJS;
@@ -55,7 +58,7 @@ function defaultsOfTypeScript5({ module, target }: CompilerOptions): CompilerOpt
     strict: false,
     types: ["*"],
     noUncheckedSideEffectImports: false,
-    ...(isCommonJs && { module: ts.ModuleKind.CommonJS }),
+    ...(isCommonJs && { module: ts.ModuleKind.CommonJS, [WITHOUT_INTEROP]: true }),
   };
 }
 
@@ -134,6 +137,7 @@ export function asDeclared(program: ts.Program): ts.Program {
 export function optionsForEmit(options: CompilerOptions): CompilerOptions {
   const formats = { module: ts.ModuleKind.NodeNext, moduleResolution: ts.ModuleResolutionKind.NodeNext };
   return {
+    ...(options[WITHOUT_INTEROP] === true && { esModuleInterop: false }),
     ...asLenient(options),
     ...(options[HAS_FORMATS] === true && formats),
     ...setAll(["noEmit", "noEmitOnError", "declaration", "emitDeclarationOnly", "sourceMap", "inlineSourceMap"], false),

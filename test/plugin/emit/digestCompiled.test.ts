@@ -48,6 +48,8 @@ it.each([
   ["a number", "f(10);", "f(12);"],
   ["a string after two slashes", 'f("https://a.test");', 'f("https://b.test");'],
   ["a space in a string", 'f("a b");', 'f("ab");'],
+  ["the path of an import", 'import { f } from "./2025.js";', 'import { f } from "./2026.js";'],
+  ["a line with a pattern", "f(/^https:\\/\\//, 5);", "f(/^https:\\/\\//, 7);"],
 ])("sees an edit of %s", (_, before, after) => {
   expect(digestOfCompiled(after)).not.toBe(digestOfCompiled(before));
 });

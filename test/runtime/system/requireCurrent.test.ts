@@ -91,7 +91,7 @@ it("compares the compiled modules where the sources are absent", () => {
   const [own, helper] = [basename(__filename), relative(__dirname, join(root, "dist/price.js"))];
   const compiled = { [own]: digestOfCompiled(readFileSync(__filename, "utf8")), [helper]: digestOfCompiled("f(10);") };
   const start = (): void => requireCurrent({ ...sources, module: "absent.ts", compiled }, Shop, "ask");
-  writeFiles(root, { "dist/price.js": "f( 10 ); // cents" });
+  writeFiles(root, { "dist/price.js": "  f(10);\n//# sourceMappingURL=price.js.map\n" });
   expect(start).not.toThrow();
   writeFiles(root, { "dist/price.js": "f(12);" });
   expect(start).toThrow("price.js is not what tsc makes of the source");

@@ -35,6 +35,17 @@ beforeAll(() =>
       const { Shop } = await import(\`./\${process.argv[2]}/shop.ts\`);
       for (const shop of [new Shop(), await service(Shop, { threads: 2, log() {} })])
         console.log(await shop.buy("ada"), await shop.buy("bob"), await shop.buy("ada"));`,
+    "env.mjs": 'process.env.DATABASE = "main";',
+    ".env": "SECRET=kept",
+    "limits/limits.ts": `import { Ask, Service } from "riven";
+      const größen = [Number(process.argv[2] ?? 1)];
+      @Service() export class Limits { @Ask() limit(): number { return größen[0] ?? 0; } }`,
+    "settings.mjs": `import { service } from "riven/runtime";
+      import { Limits } from "./limits/limits.ts";
+      process.env.DATABASE = "scratch";
+      delete process.env.SECRET;
+      const limits = await service(Limits, { threads: 2, log() {} });
+      console.log(await limits.limit(), process.env.DATABASE, process.env.SECRET);`,
     "registers.mjs": 'import { register } from "tsx/esm/api"; register(); await import("./main.mjs");',
   }),
 );
@@ -56,6 +67,11 @@ it("runs an edited service, whose threads have loaded during its proof", () => {
   writeFiles(directory.path, { "plain/shop.ts": shop("").replace("flat: 1", "flat: 2") });
   expect(run("--import=tsx", "main.mjs", "plain")).toBe("102 102 204\n".repeat(2));
   writeFiles(directory.path, { "plain/shop.ts": shop("") });
+}, 120_000);
+
+it("gives threads the application's arguments, and keeps their preloads from changing its environment", () => {
+  const flags = ["--title", "shop", "--expose-gc", "--env-file", ".env", "--import=tsx", "--import", "./env.mjs"];
+  expect(run(...flags, "settings.mjs", "100")).toBe("100 scratch undefined\n");
 }, 120_000);
 
 it("links a program where the application registers tsx in its code", () => {

@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/deeds/rewritten",
     "digest": "9648c7e28715b264",
     "parts": ["timers", "async", "membrane", "durable"],
-    "compiled": {"services.js": "1653beccc9949e4b"}
+    "compiled": {"services.js": "08d55fc8ca2637d5"}
   },
   "roles": {
     "Chain": {
@@ -133,4 +133,4 @@ export const schema: ProtocolSchema = {
     "Deeds.hitsAndMisses": ["frozen"]
   }
 };
-// riven checksum edf81fa2
+// riven checksum a549a55b

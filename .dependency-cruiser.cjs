@@ -157,12 +157,7 @@ module.exports = {
       },
       { circular: true },
     ),
-    forbid(
-      "resolvable",
-      "Every import must resolve, but for one that its benchmark installs.",
-      {},
-      { couldNotResolve: true, pathNot: "^better-sqlite3$" },
-    ),
+    forbid("resolvable", "Every import must resolve.", {}, { couldNotResolve: true }),
     forbid(
       "decorators-import-nothing",
       "The decorators stay inert and small. Their only dependency stores legacy decorator metadata.",

@@ -23,15 +23,15 @@ const services: BuiltServices = {
     "digest": "5a07548421260c7b",
     "parts": [],
     "compiled": {
-      "game.js": "ba6a8deb7fdf259c",
-      "config.js": "b93520e17455093c",
-      "db.js": "e7c053eeac1445ea",
-      "errors.js": "4e6e1d11096c28a6",
-      "log.js": "f8d2a7d1fdaa0bb0",
-      "path.js": "667ffb1b98d0a556",
-      "room.js": "a5a68978c0b64ae7",
-      "schema.js": "fea55a4d78883cd8",
-      "scores.js": "590bdbd0cad25a1c"
+      "game.js": "a3397dfc378358d7",
+      "config.js": "0e814c433622ce4a",
+      "db.js": "b742d06fec66474c",
+      "errors.js": "ab15440710ce68da",
+      "log.js": "db1a8df0141d3349",
+      "path.js": "0af2b973d14adb21",
+      "room.js": "2b5dce013af8c88b",
+      "schema.js": "b139a4252d08d2b8",
+      "scores.js": "d05dccc24a05c2e2"
     }
   },
   // prettier-ignore
@@ -120,4 +120,4 @@ const services: BuiltServices = {
 };
 
 export default services;
-// riven checksum 9fe77ec0
+// riven checksum 77143995

@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "samples/search/rewritten",
     "digest": "00ff6f048175abe5",
     "parts": ["timers", "async", "coordination"],
-    "compiled": {"search.js": "24f008914737fd43"}
+    "compiled": {"search.js": "4aaa2bb16e0b2211"}
   },
   "roles": {
     "Search": {
@@ -86,4 +86,4 @@ export const schema: ProtocolSchema = {
   "errors": ["DuplicateDocument"],
   "plan": {"payloads": {"Search.add": ["closed"], "Search.search": ["closed"]}}
 };
-// riven checksum a00efe0d
+// riven checksum 401d0ccb

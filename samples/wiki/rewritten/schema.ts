@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "samples/wiki/rewritten",
     "digest": "86a09e3aaa016ae7",
     "parts": ["membrane", "durable"],
-    "compiled": {"wiki.js": "a9cd06c09100e74a"}
+    "compiled": {"wiki.js": "39cb5e882587aee5"}
   },
   "roles": {
     "Wiki": {
@@ -70,4 +70,4 @@ export const schema: ProtocolSchema = {
   "payloads": {"Wiki.save": ["frozen"], "Wiki.read": ["frozen"], "Wiki.compare": ["frozen"]},
   "errors": ["NotFound", "EditConflict", "TooLong"]
 };
-// riven checksum 04cade27
+// riven checksum cc2a1471

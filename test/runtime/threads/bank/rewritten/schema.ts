@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/bank/rewritten",
     "digest": "096924c1b7997286",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "validation"],
-    "compiled": {"services.js": "54db94aa5f087628"}
+    "compiled": {"services.js": "9eed063b3969deb9"}
   },
   "roles": {
     "Bank": {
@@ -179,4 +179,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 5dc25fa4
+// riven checksum 5640a960

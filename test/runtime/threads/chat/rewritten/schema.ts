@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/chat/rewritten",
     "digest": "131dc89bb7037b5f",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"],
-    "compiled": {"chat.js": "77873f7ad81b60c7", "members.js": "36f1499e6411233e"}
+    "compiled": {"chat.js": "ca904ea344140888", "members.js": "95b2bcb9a88d42c6"}
   },
   "roles": {
     "Chat": {
@@ -264,4 +264,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum 0e0f2470
+// riven checksum ba61bd60

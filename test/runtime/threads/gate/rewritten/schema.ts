@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/gate/rewritten",
     "digest": "d7f6599738d39006",
     "parts": ["membrane", "durable"],
-    "compiled": {"gate.js": "211e91c6cb6c3932"}
+    "compiled": {"gate.js": "67200b78e15fd1ad"}
   },
   "roles": {
     "Gate": {
@@ -44,4 +44,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Gate.admits": ["frozen"]}
 };
-// riven checksum 33c44b85
+// riven checksum edddbc7f

@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/orders/rewritten",
     "digest": "9a62869f2aa8cfa3",
     "parts": ["timers", "async", "service", "validation"],
-    "compiled": {"orders.js": "4e06cdf16e94ae47"}
+    "compiled": {"orders.js": "315375ea2dbe33bd"}
   },
   "roles": {
     "HostedOrders": {
@@ -165,4 +165,4 @@ export const schema: ProtocolSchema = {
   },
   "hidingClasses": ["Orders"]
 };
-// riven checksum c6ab205b
+// riven checksum a1fffcf2

@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/visits/rewritten",
     "digest": "2fe338d66e74ef7b",
     "parts": [],
-    "compiled": {"visits.js": "2d4ec4513abeb676"}
+    "compiled": {"visits.js": "c8060dcc5459e829"}
   },
   "roles": {
     "Visits": {
@@ -35,4 +35,4 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {"Visits.count": ["frozen"]}
 };
-// riven checksum 5daaf5c7
+// riven checksum 5861b9f9

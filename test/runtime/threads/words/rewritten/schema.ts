@@ -14,7 +14,7 @@ export const schema: ProtocolSchema = {
     "folder": "test/runtime/threads/words/rewritten",
     "digest": "adfe305f7a1b7b6e",
     "parts": ["timers", "async", "membrane", "durable", "coordination", "service", "validation"],
-    "compiled": {"words.js": "c0237159309844c6"}
+    "compiled": {"words.js": "328c950845d0f89e"}
   },
   "roles": {
     "Words": {
@@ -198,4 +198,4 @@ export const schema: ProtocolSchema = {
     }
   }
 };
-// riven checksum a92c0b35
+// riven checksum d9ac678a

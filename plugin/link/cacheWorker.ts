@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } 
 import { basename, dirname, join, resolve } from "node:path";
 import { isCurrent, listChanges, MANIFEST_FILE, readManifest, recordInputs } from "../../decorators/manifest.ts";
 import { isProjectModule, isRivenFile } from "../loader/bindModule.ts";
-import type { Predictors } from "../loader/workerHooks.ts";
 import { applicationAround, mayAffectThreads } from "./checkedApplication.ts";
 import { writeProgram } from "./link.ts";
 import { linkWorker, type WorkerModules } from "./linkWorker.ts";
+import type { PreparedPredictors } from "./loadPredictors.ts";
 import { lookupsOfFolder, lookupsOfModules } from "./lookups.ts";
 import { predictorsOfModules } from "./rewritePredictors.ts";
 
@@ -120,7 +120,8 @@ export function isBuilt(module: string, output: string, cache: string): boolean 
 
 function printPredictors({ roles: [first = ""], sources }: WorkerModules): string | undefined {
   const modules = [...predictorsOfModules(dirname(first), sources, {})];
-  const predictors: Predictors = Object.fromEntries(modules.map(([path, { javascript }]) => [path, javascript]));
+  const needed = Object.fromEntries(modules.map(([path, { javascript, imports }]) => [path, { javascript, imports }]));
+  const predictors: PreparedPredictors = { folder: dirname(first), sources, modules: needed };
   return modules.length === 0 ? undefined : JSON.stringify(predictors);
 }
 

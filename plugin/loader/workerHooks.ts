@@ -1,5 +1,4 @@
 /** The module hook of a worker that imports the application's modules. It gets each after the application's loaders. */
-import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type * as esbuild from "esbuild";
 import { bindModule, isProjectModule, withInlineMap } from "./bindModule.ts";
@@ -10,23 +9,14 @@ import type { RewrittenModule } from "./rewriteInPlace.ts";
 export { recordVariables } from "./exposeVariables.ts";
 
 /** The modules in which the predictors of a service are active, by the paths that Node loads. */
-export type Predictors = { readonly [path: string]: RewrittenModule["javascript"] };
+export type Predictors = { readonly [path: string]: Pick<RewrittenModule, "javascript" | "imports"> };
 
-/**
- * @param binding A list has the names of the variables that the modules must make known.
- * @param predictorsFile Has the {@link Predictors}, as JSON.
- */
-export function installWorkerHooks(
-  binding: "host" | "records" | readonly string[],
-  predictorsFile: string | undefined,
-): void {
-  const predictors = (
-    predictorsFile === undefined ? {} : JSON.parse(readFileSync(predictorsFile, "utf8"))
-  ) as Predictors;
+/** @param binding A list has the names of the variables that the modules must make known. */
+export function installWorkerHooks(binding: "host" | "records" | readonly string[], predictors: Predictors): void {
   installHooks(({ text, format }, file) => {
     if (!isProjectModule(file)) return undefined;
     // tsx appends a query to the name of a CommonJS module that an ES module imports.
-    const forms = predictors[file.replace(/(?:\?|%3F)tsx-.*$/, "")];
+    const forms = predictors[file.replace(/(?:\?|%3F)tsx-.*$/, "")]?.javascript;
     const rewritten = forms?.[format.startsWith("module") ? "module" : "commonjs"];
     if (typeof binding !== "string") return exposeVariables({ text: rewritten ?? text, format }, binding) ?? rewritten;
     const hasTypes = rewritten === undefined && format.endsWith("typescript");

@@ -12,6 +12,7 @@ import { importUrl } from "./importUrl.ts";
 
 export const BUNDLER_HELP =
   "In a bundle, add the plugin riven/unplugin, and import the class in the module that starts it. " +
+  "Under Next.js with Turbopack, put the service in a compiled package that stays outside the bundle. " +
   "See node_modules/riven/docs/guides/bundlers.md.";
 
 /** @throws Error when the module is unknown or is no file. */

@@ -23,7 +23,11 @@ export async function importApplication(): Promise<ImportedApplication> {
   const { modules: paths, binding, predictors } = data.program;
   const needsHooks = binding.length > 0 || predictors !== undefined;
   const hooks = needsHooks ? await import("../../plugin/loader/workerHooks.ts") : undefined;
-  hooks?.installWorkerHooks(binding, predictors);
+  const active =
+    predictors === undefined
+      ? {}
+      : await (await import("../../plugin/link/loadPredictors.ts")).loadPredictors(predictors);
+  hooks?.installWorkerHooks(binding, active);
   const modules: object[] = [];
   for (const path of paths) modules.push(await importLikeApplication(path));
   if (data.isEarly === true) Object.assign(data, ...((await once(parentPort as MessagePort, "message")) as object[]));

@@ -18,7 +18,7 @@ beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-nested-")));
   ({ project } = installPackage(scratch));
   linkPackage(project, "rollup");
-  const tools = ["typescript", "tslib", "ts-loader", "vite", "rolldown", "webpack", ...ROLLUP_PLUGINS];
+  const tools = ["typescript", "tslib", "ts-loader", "vite", "rolldown", "webpack", "@rspack/core", ...ROLLUP_PLUGINS];
   for (const name of tools) linkPackage(project, name, TOOLCHAINS);
   cpSync(join(TOOLCHAINS, "bundleWithSettings.mjs"), join(project, "bundle.mjs"));
 });
@@ -42,6 +42,7 @@ it.each([
   ["Rolldown", "cjs"],
   ["Rollup", "esm"],
   ["webpack", "cjs"],
+  ["Rspack", "esm"],
 ])("gives threads the settings of %s, as %s", (bundler, format) => {
   node(project, "bundle.mjs", bundler, format);
   const main = format === "esm" ? "main.mjs" : "main.cjs";

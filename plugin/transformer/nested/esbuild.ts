@@ -19,6 +19,8 @@ const OF_APPLICATION = ["entryPoints", "entryNames", "outExtension", "globalName
 
 export async function buildWithEsbuild(outer: PluginBuild, job: NestedJob): Promise<NestedOutput> {
   const { outdir, outfile = "out.js", absWorkingDir = process.cwd(), ...options } = outer.initialOptions;
+  if (options.mangleProps !== undefined)
+    throw new Error("mangleProps would give its properties other names than in the application. Remove that option");
   const folder = resolve(absWorkingDir, outdir ?? dirname(outfile));
   const { outputFiles, metafile } = await outer.esbuild.build({
     ...Object.fromEntries(Object.entries(options).filter(([name]) => !OF_APPLICATION.includes(name))),

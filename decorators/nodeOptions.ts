@@ -43,7 +43,7 @@ export function hasPreload(environment: Environment, flags: readonly string[]): 
 
 /** The flags of a command line, without those that would run code or read `.env` files again on a worker. */
 export interface SplitFlags {
-  /** Each has its value after `=`, so that any of them can be left out. */
+  /** Each has its value after `=`, so that any of them can be omitted. */
   readonly others: readonly string[];
   readonly required: readonly string[];
   readonly imported: readonly string[];

@@ -11,12 +11,17 @@ export { recordVariables } from "./exposeVariables.ts";
 /** The modules in which the predictors of a service are active, by the paths that Node loads. */
 export type Predictors = { readonly [path: string]: Pick<RewrittenModule, "javascript" | "imports"> };
 
+/** The paths of the project's modules that the hook has seen. */
+export const loadedModules = new Set<string>();
+
 /** @param binding A list has the names of the variables that the modules must make known. */
 export function installWorkerHooks(binding: "host" | "records" | readonly string[], predictors: Predictors): void {
   installHooks(({ text, format }, file) => {
     if (!isProjectModule(file)) return undefined;
     // tsx appends a query to the name of a CommonJS module that an ES module imports.
-    const forms = predictors[file.replace(/(?:\?|%3F)tsx-.*$/, "")]?.javascript;
+    const path = file.replace(/(?:\?|%3F)tsx-.*$/, "");
+    const forms = predictors[path]?.javascript;
+    loadedModules.add(path);
     const rewritten = forms?.[format.startsWith("module") ? "module" : "commonjs"];
     if (typeof binding !== "string") return exposeVariables({ text: rewritten ?? text, format }, binding) ?? rewritten;
     const hasTypes = rewritten === undefined && format.endsWith("typescript");

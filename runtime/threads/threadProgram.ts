@@ -21,6 +21,8 @@ export interface ApplicationModules {
   readonly plain: string | undefined;
   /** With `records`, a module only makes its variables and its `#` fields known, and with a list only those variables. */
   readonly binding: "host" | "records" | readonly string[];
+  /** The TypeScript modules that the build has read. Absent if no flag could lead an import to another one. */
+  readonly analysed?: readonly string[] | undefined;
   /** The path of a file with the modules in which predictors are active, if there are any. */
   readonly predictors: string | undefined;
 }

@@ -11,7 +11,7 @@ import { pathToFileURL } from "node:url";
 import type { Worker } from "node:worker_threads";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { nodesOfKind } from "../../decorators/keyCode.ts";
-import { digestOfText, folderWith, isCurrent, readManifest } from "../../decorators/manifest.ts";
+import { ABSENT, digestOfText, folderWith, isCurrent, readManifest } from "../../decorators/manifest.ts";
 import { describeHandlers, describeRole, moduleOfRole } from "../../decorators/markers.ts";
 import { hasPreload } from "../../decorators/nodeOptions.ts";
 import type { PlainService } from "../../decorators/plainService.ts";
@@ -90,7 +90,10 @@ export async function prepareProgram(
   try {
     directory = await prepareDirectory(request, log);
     const services = fileOf(PROVED_MODULES.module) && directory?.path;
-    const module = fileOf(PROGRAM_FILE) ?? (await listModules(request, services, fileOf(PREDICTORS_FILE)));
+    const module = fileOf(PROGRAM_FILE) ?? {
+      ...(await listModules(request, services, fileOf(PREDICTORS_FILE))),
+      analysed: content === "service" ? await listAnalysed(first, directory?.path) : undefined,
+    };
     if (early !== undefined && typeof module !== "string" && module.plain !== undefined)
       earlyWorkers.set(module, early);
     return { module, services, release };
@@ -173,6 +176,18 @@ async function listModules(
     binding: plain === undefined ? "host" : bindingOf(plain, first),
     predictors,
   };
+}
+
+/** See {@link ApplicationModules.analysed}. A compiled module counts as if its source lay beside it. */
+async function listAnalysed(role: RoleClass, cache: string | undefined): Promise<readonly string[] | undefined> {
+  if (exportConditions().length === 0 && !hasPreload(process.env, process.execArgv)) return undefined;
+  const module = pathOfRole(role);
+  if (isTypeScript(module)) {
+    const inputs = Object.entries(readManifest(cache ?? "")?.inputs ?? {});
+    return inputs.flatMap(([path, fingerprint]) => (fingerprint === ABSENT ? [] : path));
+  }
+  const { compiled } = (await loadBuiltServices(role)).sources ?? {};
+  return compiled && Object.keys(compiled).map((path) => join(dirname(module), path).replace(/js$/, "ts"));
 }
 
 /** Lists the variables that a thread must reach although they are not exported, unless that needs a parser. */

@@ -4,8 +4,11 @@
  */
 import { once } from "node:events";
 import { createRequire } from "node:module";
+import { basename, dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
+import { OUTPUT_FOLDER } from "../../plugin/loader/findSources.ts";
+import { stemOf } from "../../plugin/loader/packageOf.ts";
 import type { ApplicationModules } from "../../runtime/threads/index.ts";
 
 /** An early worker gets its final program later; see runtime/threads/startWorker.ts. */
@@ -21,7 +24,7 @@ export interface ImportedApplication {
 
 export async function importApplication(): Promise<ImportedApplication> {
   const { modules: paths, binding, predictors } = data.program;
-  const needsHooks = binding.length > 0 || predictors !== undefined;
+  const needsHooks = binding.length > 0 || predictors !== undefined || data.program.analysed !== undefined;
   const hooks = needsHooks ? await import("../../plugin/loader/workerHooks.ts") : undefined;
   const active =
     predictors === undefined
@@ -31,10 +34,18 @@ export async function importApplication(): Promise<ImportedApplication> {
   const modules: object[] = [];
   for (const path of paths) modules.push(await importLikeApplication(path));
   if (data.isEarly === true) Object.assign(data, ...((await once(parentPort as MessagePort, "message")) as object[]));
-  const { generated } = data.program;
+  const { generated, analysed } = data.program;
+  if (analysed !== undefined) await requireAnalysed([...(hooks?.loadedModules ?? [])], analysed);
   const loaded = generated === undefined ? undefined : await importLikeApplication(generated);
   if (typeof binding !== "string") await hooks?.recordVariables();
   return { modules, built: (loaded as { readonly default?: unknown } | undefined)?.default, program: data.program };
+}
+
+/** @throws Error if a condition or a loader has put a module that may keep state in place of an analysed one. */
+async function requireAnalysed(loaded: readonly string[], analysed: readonly string[]): Promise<void> {
+  const known = new Set(analysed.map(stemOf));
+  const others = loaded.filter((path) => !known.has(stemOf(path)) && basename(dirname(path)) !== OUTPUT_FOLDER);
+  if (others.length > 0) (await import("../../plugin/link/requireStateless.ts")).requireStateless(others, analysed);
 }
 
 /** Codes of Node that say that it cannot find or read a module. The application has loaded the same ones. */

@@ -27,7 +27,7 @@ beforeAll(() =>
     "rates.ts": "export const RATE: number = 100;",
     "other.mjs": "export const RATE = 130;",
     "alias.mjs": `import { registerHooks } from "node:module";
-      const other = new URL("other.mjs", import.meta.url).href;
+      const other = new URL(process.argv[3] ?? "other.mjs", import.meta.url).href;
       registerHooks({ resolve: (name, context, next) => next(name.endsWith("rates.ts") ? other : name, context) });`,
     "plain/shop.ts": shop(""),
     "hosted/shop.ts": shop("{ hosted: true }"),
@@ -46,6 +46,7 @@ beforeAll(() =>
       delete process.env.SECRET;
       const limits = await service(Limits, { threads: 2, log() {} });
       console.log(await limits.limit(), process.env.DATABASE, process.env.SECRET);`,
+    "counter.mjs": "let calls = 0;\nexport const RATE = { valueOf: () => ++calls };",
     "registers.mjs": 'import { register } from "tsx/esm/api"; register(); await import("./main.mjs");',
   }),
 );
@@ -62,6 +63,11 @@ it.each(["plain", "hosted"])(
   (kind) => expect(run("--import=tsx", "--import=./alias.mjs", "main.mjs", kind)).toBe("131 131 262\n".repeat(2)),
   120_000,
 );
+
+it("refuses a module with state that a loader has put in place of the analysed one", () => {
+  const output = run("--import=tsx", "--import=./alias.mjs", "main.mjs", "plain", "counter.mjs");
+  expect(output).toContain("counter.mjs:2 may keep state");
+}, 120_000);
 
 it("runs an edited service, whose threads have loaded during its proof", () => {
   writeFiles(directory.path, { "plain/shop.ts": shop("").replace("flat: 1", "flat: 2") });

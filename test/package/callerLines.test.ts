@@ -14,7 +14,7 @@ function loadedBy(...entryPoints: string[]): readonly string[] {
 
 describe.each([
   { kind: "hosted", start: "runtime/threads/hostedService.ts", bound: 19_500, hasClient: true },
-  { kind: "plain", start: "runtime/threads/plain/startPlain.ts", bound: 16_500, hasClient: false },
+  { kind: "plain", start: "runtime/threads/plain/startPlain.ts", bound: 16_000, hasClient: false },
 ])("the caller of a volatile $kind service", ({ start, bound, hasClient }) => {
   const loaded = loadedBy("decorators/index.ts", "runtime/entry/index.ts", "runtime/threads/service.ts", start);
   const files = loaded.filter((path) => /^(decorators|runtime)\//.test(path));

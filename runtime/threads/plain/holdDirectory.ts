@@ -8,10 +8,10 @@ import type { PlainDescription } from "./describePlain.ts";
 
 /** Locks the directory. Its claim then refuses stored fields that the class has lost. */
 export async function holdDirectory(
-  { id, data, partitions }: ServiceStart,
+  data: string,
+  { id, partitions }: ServiceStart,
   { role, name, schema, service }: PlainDescription,
-): Promise<DataDirectory | undefined> {
-  if (data === undefined) return undefined;
+): Promise<DataDirectory> {
   const components = { [MAIN]: { partitions: 1, partitioned: service.isWhole !== true } };
   const routing = { roles: { [name]: { ...defaultRoutes(role), components } } };
   const deployment = layOut({

@@ -16,11 +16,12 @@ import { startWorkers } from "../startWorkers.ts";
 import type { PlainData, WorkerDescription } from "../workerProtocol.ts";
 import type { ApplicationEnd, ApplicationEndOptions } from "./applicationEnd.ts";
 import { describePlain } from "./describePlain.ts";
-import { holdDirectory } from "./holdDirectory.ts";
 import { WorkerLink } from "./workerLink.ts";
 
 /** Only a test needs this. */
 export const DIRECT_LINK = new OnDemand(() => import("./directLink.ts"));
+/** Few plain services are given a directory. */
+export const DIRECTORY = new OnDemand(() => import("./holdDirectory.ts"));
 
 export async function startPlain(start: ServiceStart, built: PlainService): Promise<StartedService> {
   // On one thread, the sinks that the service calls are the application's own.
@@ -38,7 +39,8 @@ export async function startPlain(start: ServiceStart, built: PlainService): Prom
   const options = { description, address, application, log };
   const count = service.isWhole === true || isOnThisThread ? 1 : threads;
   await findEmptyContext();
-  const data = await holdDirectory(start, description);
+  const data =
+    start.data === undefined ? undefined : await (await DIRECTORY.load()).holdDirectory(start.data, start, description);
   let end: ApplicationEnd, lifetime: Lifetime;
   try {
     ({ end, lifetime } = isOnThisThread

@@ -22,7 +22,7 @@ test("frees an expired lock when the webhook has answered", async () => {
 });
 
 test.each(["test", "debug"])("%s.md shows only code that runs", (guide) => {
-  const files = ["guides.test.ts", "locks/protocol.ts", "debugging.nightly.test.ts"];
+  const files = ["guides.test.ts", "locks/protocol.ts", "sessions.isolated.full.test.ts", "debugging.nightly.test.ts"];
   const tested = files.map((file) => readFileSync(join(__dirname, file), "utf8")).join("\n");
   const blocks = readFileSync(`docs/guides/${guide}.md`, "utf8").match(/(?<=```ts\n)[^]*?(?=```)/g) ?? [];
   expect(blocks).not.toEqual([]);

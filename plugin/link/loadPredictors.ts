@@ -4,7 +4,7 @@ import { relative, resolve } from "node:path";
 import { correctImports } from "../loader/importsOfNode.ts";
 import type { Predictors } from "../loader/workerHooks.ts";
 
-/** What a start has prepared, with the arguments of `predictorsOfModules`. */
+/** The modules that a start has prepared, with the arguments of `predictorsOfModules`. */
 export interface PreparedPredictors {
   readonly folder: string;
   readonly sources: string | undefined;

@@ -23,7 +23,7 @@ import {
 
 type Context = rollup.PluginContext & { readonly environment?: { readonly name: string } };
 
-/** What the running build has seen of a module. It is kept in the module's `meta`, which the bundler caches. */
+/** The facts that the running build has about a module. It is kept in the module's `meta`, which the bundler caches. */
 interface Seen {
   /** True if a plugin has loaded another text than the file's. */
   readonly rivenIsReplaced?: boolean;
